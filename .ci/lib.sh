@@ -1,5 +1,5 @@
 # Shell functions of .ci/run: keep the count, make the unprivileged clone, read vitest's JSON.
-PASSED=0 FAILED=0 FAILURES=""
+PASSED=0 FAILED=0 FAILURES="" LIMIT=0 RUNNING=
 WORK=$(mktemp -d) CI_USER=lockstep-ci
 chmod 755 "$WORK"
 USER_HOME=$WORK/home CLONE=$WORK/home/lockstep
@@ -19,10 +19,23 @@ check() {
   printf -- '-- %s: %ss\n' "$name" $((SECONDS - from))
 }
 
-# The command may be one of the functions below, so the limit is passed on in $LIMIT instead of wrapping it.
+# supervise COMMAND...: at most $LIMIT seconds. Its process is noted, so that an interrupted run ends what it started and nothing else.
+supervise() {
+  local status=0
+  timeout -k 20 "$LIMIT" "$@" </dev/null &
+  RUNNING=$!
+  wait "$RUNNING" || status=$?
+  RUNNING=
+  return "$status"
+}
+
+# enclosed COMMAND...: with a process table of its own: whatever it leaves running ends with it, also what made itself a daemon.
+enclosed() { supervise unshare --fork --pid --kill-child --mount-proc "$@"; }
+
+# The command may be one of the functions below, so the limit is passed on in $LIMIT.
 run_limited() {
   LIMIT=$1; shift
-  case $1 in as_user | in_clone) "$@" ;; *) timeout -k 20 "$LIMIT" "$@" ;; esac
+  case $1 in as_user | in_clone) "$@" ;; *) supervise "$@" ;; esac
 }
 
 # check_vitest NAME SECONDS FUNCTION COMMAND JSON: each test counts; no file or no test is a failure, a skipped test too
@@ -43,14 +56,15 @@ check_vitest() {
   if [ "$1" = 0 ] && [ "$2" = 0 ]; then record failed "$name: no test ran"; fi
 }
 
-# check_matrix NAME SECONDS FUNCTION COMMAND LOG: each run of the kill matrix counts; no count is a failure
-check_matrix() {
-  local name=$1 limit=$2 how=$3 command=$4 log=$5 from=$SECONDS status line
+# check_runs NAME SECONDS FUNCTION COMMAND LOG: each run of the kill matrix, or of the faults, counts; no count is a failure
+check_runs() {
+  local name=$1 limit=$2 how=$3 command=$4 log=$5 from=$SECONDS status=0 line copier
   LIMIT=$limit
-  "$how" "$command" 2>&1 | tee "$log"
-  status=${PIPESTATUS[0]}
+  exec 3> >(tee "$log"); copier=$!
+  "$how" "$command" >&3 2>&1 || status=$?
+  exec 3>&-; wait "$copier"
   printf -- '-- %s: %ss\n' "$name" $((SECONDS - from))
-  line=$(sed -n 's/^matrix: \([0-9]*\) passed, \([0-9]*\) failed$/\1 \2/p' "$log" | tail -1)
+  line=$(sed -n 's/^[a-z]*: \([0-9]*\) passed, \([0-9]*\) failed$/\1 \2/p' "$log" | tail -1)
   set -- ${line:-0 1}
   [ "$1" -gt 0 ] && record passed "$name" "$1"
   [ "$2" -gt 0 ] && record failed "$name: $2" "$2"
@@ -78,17 +92,17 @@ new_user_and_clone() {
 as_user() {
   local node_dir=
   [ -e /usr/include/node/node.h ] && node_dir=/usr
-  timeout -k 20 "$LIMIT" runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
-    ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 bash -c "$1" </dev/null
+  enclosed runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
+    ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 bash -c "$1"
 }
 
 in_clone() {
-  timeout -k 20 "$LIMIT" env -C "$CLONE" NO_COLOR=1 bash -c "$1" </dev/null
+  enclosed env -C "$CLONE" NO_COLOR=1 bash -c "$1"
 }
 
 finish() {
   local status=0
-  pids=$(pgrep -u "$CI_USER" 2>/dev/null) && kill $pids 2>/dev/null
+  if [ -n "$RUNNING" ]; then kill "$RUNNING" 2>/dev/null; wait "$RUNNING"; fi
   rm -rf "$WORK"
   [ -n "$FAILURES" ] && printf '\nFailed:%s\n' "$FAILURES"
   if [ "$FAILED" -gt 0 ] || [ "$PASSED" = 0 ]; then status=1; fi

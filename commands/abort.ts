@@ -1,7 +1,7 @@
 /** Stop a run after the step that is under way. */
-import { abort as abortRun } from '../src/app/control.ts';
-import { argument, defineCommand } from '../src/app/registry.ts';
-import { chooseRun } from '../src/app/run-choice.ts';
+import { abort as abortRun } from '../src/app/run/control.ts';
+import { argument, defineCommand } from '../src/app/call/registry.ts';
+import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const abort = defineCommand({
   name: 'abort',
@@ -9,6 +9,7 @@ export const abort = defineCommand({
   params: { run: argument({ kind: 'run' }, 'Which run; without it the only one under way.') },
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a'],
+  meantBy: ['stop', 'cancel'],
   handle: async (call, { run }) => {
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
     const chosen = await chooseRun(call, { id: run, fits, command: 'abort' });

@@ -1,7 +1,7 @@
 /** Approve a run that waits for it; the same as its button. */
-import { approve as approveRun } from '../src/app/decide.ts';
-import { argument, defineCommand, option } from '../src/app/registry.ts';
-import { chooseRun } from '../src/app/run-choice.ts';
+import { approve as approveRun } from '../src/app/run/decide.ts';
+import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const approve = defineCommand({
   name: 'approve',
@@ -25,6 +25,7 @@ export const approve = defineCommand({
     'approve r4k2x9a --confirm-stop 4',
     'approve r4k2x9a --break-glass "m3 burnt down"',
   ],
+  meantBy: ['yes', 'ok', 'lgtm'],
   handle: async (call, values) => {
     const chosen = await chooseRun(call, { id: values.run, fits: ['awaiting-approval'], command: 'approve' });
     if (!chosen.ok) {

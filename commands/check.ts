@@ -1,6 +1,6 @@
 /** Before a change: would moving to that version strand the cluster? */
-import { checkBeforeMove } from '../src/app/check.ts';
-import { defineCommand, requiredArgument, requiredOption } from '../src/app/registry.ts';
+import { checkBeforeMove } from '../src/app/look/check.ts';
+import { defineCommand, requiredArgument, requiredOption } from '../src/app/call/registry.ts';
 
 export const check = defineCommand({
   name: 'check',
@@ -14,5 +14,6 @@ export const check = defineCommand({
   },
   role: 'view',
   examples: ['check prod --to 5.21.2', 'check prod --to 30131'],
+  meantBy: ['downgrade'],
   handle: (call, { cluster, to }) => checkBeforeMove(call, cluster, to),
 });

@@ -1,6 +1,6 @@
 /** Does everything that Lockstep needs work? */
-import { doctor as examineAll } from '../src/app/doctor.ts';
-import { defineCommand } from '../src/app/registry.ts';
+import { doctor as examineAll } from '../src/app/look/doctor.ts';
+import { defineCommand } from '../src/app/call/registry.ts';
 
 export const doctor = defineCommand({
   name: 'doctor',
@@ -8,5 +8,6 @@ export const doctor = defineCommand({
   params: {},
   role: 'view',
   examples: ['doctor'],
+  meantBy: ['diagnose', 'debug'],
   handle: (call) => examineAll(call),
 });

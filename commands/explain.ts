@@ -1,6 +1,6 @@
 /** The long answer: cause, evidence, what happens on the next restart, what to do. */
-import { argument, defineCommand } from '../src/app/registry.ts';
-import { explain as explainClusters } from '../src/app/status.ts';
+import { argument, defineCommand } from '../src/app/call/registry.ts';
+import { explain as explainClusters } from '../src/app/look/status.ts';
 
 export const explain = defineCommand({
   name: 'explain',
@@ -8,5 +8,6 @@ export const explain = defineCommand({
   params: { cluster: argument({ kind: 'cluster' }, 'Which cluster; without it every one.') },
   role: 'view',
   examples: ['explain prod'],
+  meantBy: ['why', 'reason', 'cause'],
   handle: (call, { cluster }) => explainClusters(call, cluster),
 });

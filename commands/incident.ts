@@ -1,8 +1,8 @@
 /** Incidents: open, take, close and annotate one, or list them. */
-import { requireCluster } from '../src/app/clusters.ts';
-import { handleIncident } from '../src/app/incident-command.ts';
-import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/registry.ts';
-import { INCIDENT_SEVERITIES } from '../src/domain/incident.ts';
+import { requireCluster } from '../src/app/call/clusters.ts';
+import { handleIncident } from '../src/app/incident/incident-command.ts';
+import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/call/registry.ts';
+import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';
 
 export const incident = defineCommand({
   name: 'incident',
@@ -15,8 +15,12 @@ export const incident = defineCommand({
     incident: argument(
       { kind: 'incident' },
       'Which incident; without it the one of this thread, or the only one that fits.',
+      { with: 'act', of: ['ack', 'mitigate', 'resolve', 'reopen', 'lead', 'note'] },
     ),
-    cluster: argument({ kind: 'cluster' }, 'With open and list: which cluster.'),
+    cluster: argument({ kind: 'cluster' }, 'With open and list: which cluster.', {
+      with: 'act',
+      of: ['open', 'list'],
+    }),
     text: restOfLine('text', 'The title, who leads, the note, or the summary.'),
     severity: option({ kind: 'enum', values: INCIDENT_SEVERITIES }, 'With open; major without it.'),
     ago: option({ kind: 'duration' }, 'With note: how long ago it happened.'),
@@ -30,6 +34,7 @@ export const incident = defineCommand({
     'incident resolve i4k2x9a "refresh was taken back"',
     'incident list',
   ],
+  meantBy: ['note', 'ack', 'resolve'],
   handle: (call, { cluster, ...values }) =>
     handleIncident(call, { ...values, cluster: cluster === null ? null : requireCluster(call.deps, cluster) }),
 });

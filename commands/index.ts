@@ -1,5 +1,5 @@
 /** The sub-commands, in the order in which help shows them. */
-import type { Command } from '../src/app/registry.ts';
+import type { Command } from '../src/app/call/registry.ts';
 import { abort } from './abort.ts';
 import { approve } from './approve.ts';
 import { check } from './check.ts';
@@ -13,6 +13,7 @@ import { reject } from './reject.ts';
 import { runs } from './runs.ts';
 import { status } from './status.ts';
 import { timeline } from './timeline.ts';
+import { upgrade } from './upgrade.ts';
 import { wait } from './wait.ts';
 import { watch } from './watch.ts';
 
@@ -26,6 +27,7 @@ export const COMMANDS: readonly Command[] = [
   abort,
   resume,
   wait,
+  upgrade,
   runs,
   incident,
   timeline,

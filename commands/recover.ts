@@ -1,8 +1,10 @@
 /** Draft a recovery: a fresh look, a plan or a refusal, and an approval card. */
-import { requireCluster } from '../src/app/clusters.ts';
-import { recover as draftRecovery } from '../src/app/recover.ts';
-import { defineCommand, option, requiredArgument } from '../src/app/registry.ts';
-import { STRATEGIES } from '../src/domain/plan.ts';
+import { requireCluster } from '../src/app/call/clusters.ts';
+import { recover as draftRecovery } from '../src/app/run/recover.ts';
+import { WINDOW } from '../src/app/run/start-time.ts';
+import { upgrade } from '../src/app/upgrade/upgrade.ts';
+import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
+import { STRATEGIES } from '../src/domain/plan/plan.ts';
 
 export const recover = defineCommand({
   name: 'recover',
@@ -19,7 +21,12 @@ export const recover = defineCommand({
       { kind: 'enum', values: ['keep', 'stop'] },
       'Whether instances keep running (default) or may be stopped.',
     ),
+    at: option({ kind: 'moment', or: [WINDOW] }, 'Approved now, run then: a moment in UTC, or the next change window.'),
     reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
+    'take-over': option(
+      { kind: 'flag' },
+      'Also where another Lockstep holds the cluster whose host is gone; takes a break-glass approval.',
+    ),
     'dry-run': option({ kind: 'flag' }, 'Show the plan, ask for nothing.'),
   },
   role: 'operate',
@@ -28,16 +35,23 @@ export const recover = defineCommand({
     'recover prod',
     'recover prod --dry-run',
     'recover prod --strategy align-revision --reason "after the refresh"',
-    'recover prod --strategy planned-downgrade --to 5.21.2',
+    'recover prod --strategy planned-downgrade --to 5.21.2 --at "tue 02:00"',
     'recover prod --strategy unblock-dead-row --reason "m3 will not return"',
   ],
-  handle: (call, values) =>
-    draftRecovery(call, requireCluster(call.deps, values.cluster), {
+  meantBy: ['fix', 'repair', 'heal', 'rollback', 'undo', 'draft'],
+  handle: (call, values) => {
+    const cluster = requireCluster(call.deps, values.cluster);
+    // It begins with staging, which a recovery has not.
+    if (values.strategy === 'upgrade' && !values['dry-run']) return upgrade(call, cluster, values);
+    return draftRecovery(call, cluster, {
       strategy: values.strategy,
       to: values.to,
       of: values.of,
       instances: values.instances ?? 'keep',
+      at: values.at,
       reason: values.reason,
       dryRun: values['dry-run'],
-    }),
+      takeOver: values['take-over'],
+    });
+  },
 });

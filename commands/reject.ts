@@ -1,7 +1,7 @@
 /** Reject a run that waits for approval; the same as its button. */
-import { reject as rejectRun } from '../src/app/decide.ts';
-import { argument, defineCommand, restOfLine } from '../src/app/registry.ts';
-import { chooseRun } from '../src/app/run-choice.ts';
+import { reject as rejectRun } from '../src/app/run/decide.ts';
+import { argument, defineCommand, restOfLine } from '../src/app/call/registry.ts';
+import { chooseRunWithWords } from '../src/app/run/run-choice.ts';
 
 export const reject = defineCommand({
   name: 'reject',
@@ -12,9 +12,11 @@ export const reject = defineCommand({
   },
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait for the night'],
+  meantBy: ['no', 'deny'],
   handle: async (call, { run, why }) => {
-    const chosen = await chooseRun(call, { id: run, fits: ['awaiting-approval'], command: 'reject' });
+    const question = { id: run, fits: ['awaiting-approval'], command: 'reject' } as const;
+    const chosen = await chooseRunWithWords(call, question, why);
     if (!chosen.ok) await call.tell(chosen.error);
-    else await rejectRun(call, chosen.value, why, null);
+    else await rejectRun(call, chosen.value.run, chosen.value.words, null);
   },
 });

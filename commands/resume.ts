@@ -1,7 +1,7 @@
 /** A person's verdict on a paused run. */
-import { resume as resumeRun } from '../src/app/control.ts';
-import { argument, defineCommand, requiredArgument } from '../src/app/registry.ts';
-import { chooseRun } from '../src/app/run-choice.ts';
+import { resume as resumeRun } from '../src/app/run/control.ts';
+import { argument, defineCommand, requiredArgument } from '../src/app/call/registry.ts';
+import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const resume = defineCommand({
   name: 'resume',
@@ -14,18 +14,20 @@ export const resume = defineCommand({
     ),
     verdict: requiredArgument(
       { kind: 'enum', values: ['retry', 'done'] },
-      'retry sends it again; done says that you looked and it is done.',
+      'retry sends it again; done says that you looked and it is done, which takes an approver who did not ask for the run.',
     ),
   },
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],
+  meantBy: ['continue', 'retry'],
   handle: async (call, { run, step, verdict }) => {
     const chosen = await chooseRun(call, { id: run, fits: ['paused'], command: 'resume' });
     if (!chosen.ok) {
       await call.tell(chosen.error);
       return;
     }
-    const [id = null, member = null] = step?.split('@', 2) ?? [];
+    // A member's name may have an @ of its own.
+    const [, id = null, member = null] = /^([^@]+)(?:@(.*))?$/s.exec(step ?? '') ?? [];
     await resumeRun(call, chosen.value, { verdict, step: id, member, wait: true });
   },
 });

@@ -1,6 +1,6 @@
 /** The runs, or one of them in full. */
-import { argument, defineCommand, option } from '../src/app/registry.ts';
-import { showRuns, showRunText } from '../src/app/runs.ts';
+import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { showRuns, showRunText } from '../src/app/run/runs.ts';
 
 export const runs = defineCommand({
   name: 'runs',

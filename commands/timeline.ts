@@ -1,6 +1,6 @@
 /** What is on record. */
-import { argument, defineCommand, option } from '../src/app/registry.ts';
-import { showTimeline } from '../src/app/timeline.ts';
+import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { showTimeline } from '../src/app/timeline/timeline.ts';
 
 export const timeline = defineCommand({
   name: 'timeline',
@@ -14,5 +14,6 @@ export const timeline = defineCommand({
   },
   role: 'view',
   examples: ['timeline prod', 'timeline r4k2x9a', 'timeline i4k2x9a', 'timeline i4k2x9a --format md'],
+  meantBy: ['log', 'logs', 'history', 'report'],
   handle: (call, { about, format }) => showTimeline(call, about, format),
 });

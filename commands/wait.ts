@@ -1,13 +1,13 @@
 /** Wait for a run's end. */
-import { wait as waitFor } from '../src/app/control.ts';
-import { argument, defineCommand } from '../src/app/registry.ts';
-import { chooseRunToWaitFor } from '../src/app/run-choice.ts';
+import { wait as waitFor } from '../src/app/run/control.ts';
+import { argument, defineCommand } from '../src/app/call/registry.ts';
+import { chooseRunToWaitFor } from '../src/app/run/run-choice.ts';
 
 export const wait = defineCommand({
   name: 'wait',
   summary: 'Waits until a run ends or needs a person, and shows how it stands.',
   params: { run: argument({ kind: 'run' }, 'Which run; without it the only one under way.') },
-  role: 'operate',
+  role: 'view',
   examples: ['wait', 'wait r4k2x9a'],
   handle: async (call, { run }) => {
     const chosen = await chooseRunToWaitFor(call, run);

@@ -1,6 +1,6 @@
 /** The background watch: what is watched, on, off, and silence with an end. */
-import { requireCluster } from '../src/app/clusters.ts';
-import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/registry.ts';
+import { requireCluster } from '../src/app/call/clusters.ts';
+import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/call/registry.ts';
 import { handleWatch } from '../src/app/watch/command.ts';
 
 export const watch = defineCommand({

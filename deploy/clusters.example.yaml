@@ -5,6 +5,9 @@
 people:                                 # optional
   alice: [slack:U01ALICE, console:alice]
 
+# How long Lockstep keeps its own records: older runs are archived, older exports deleted. Everything is kept when left out.
+# keep: {runs: 400d, exports: 90d}
+
 clusters:
   prod:
     description: Rack A                 # optional
@@ -22,6 +25,7 @@ clusters:
     channels:                           # optional: ids, where incidents and plans are posted
       slack: C0123456789
       discord: "112233445566778899"
+    notify: [slack:group:S01ONCALL]     # optional: who is called when an incident opens
     # Without roles everybody may look and nobody may change anything.
     # Ids: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME, "*"
     roles:

@@ -1,7 +1,8 @@
 # The Slack app of Lockstep over HTTP, for hosts that Slack can reach: put your own address in the three places with example.net.
 # Then: "Basic Information", "Signing Secret" → SLACK_SIGNING_SECRET; "Install App" → SLACK_BOT_TOKEN; SLACK_PORT behind your TLS proxy.
-# usergroups:read is for roles given to user groups, files:write for exports, channels:read and groups:read (names and membership of
-# channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's channel; the rest is needed.
+# usergroups:read is for roles given to user groups, users:read for names in exports, files:write for exports themselves, channels:read
+# and groups:read (names and membership of channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's
+# channel; the rest is needed.
 display_information:
   name: Lockstep
   description: Keeps the members of LXD clusters in step
@@ -32,6 +33,7 @@ oauth_config:
       - chat:write
       - app_mentions:read
       - usergroups:read
+      - users:read
       - files:write
       - channels:read
       - groups:read
@@ -41,6 +43,8 @@ settings:
     bot_events:
       - app_home_opened
       - app_mention
+      - app_uninstalled
+      - tokens_revoked
   interactivity:
     is_enabled: true
     request_url: https://lockstep.example.net/slack/events

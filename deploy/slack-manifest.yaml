@@ -1,7 +1,8 @@
 # The Slack app of Lockstep, Socket Mode (outbound connections alone): api.slack.com/apps, "Create New App", "From a manifest".
 # Then: "Basic Information", "App-Level Tokens", a token with connections:write → SLACK_APP_TOKEN; "Install App" → SLACK_BOT_TOKEN.
-# usergroups:read is for roles given to user groups, files:write for exports, channels:read and groups:read (names and membership of
-# channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's channel; the rest is needed.
+# usergroups:read is for roles given to user groups, users:read for names in exports, files:write for exports themselves, channels:read
+# and groups:read (names and membership of channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's
+# channel; the rest is needed.
 display_information:
   name: Lockstep
   description: Keeps the members of LXD clusters in step
@@ -31,6 +32,7 @@ oauth_config:
       - chat:write
       - app_mentions:read
       - usergroups:read
+      - users:read
       - files:write
       - channels:read
       - groups:read
@@ -39,6 +41,8 @@ settings:
     bot_events:
       - app_home_opened
       - app_mention
+      - app_uninstalled
+      - tokens_revoked
   interactivity:
     is_enabled: true
   org_deploy_enabled: false

@@ -3,8 +3,9 @@
  * The command line: the first word chooses, and only what that needs is loaded. Owns the exit code and the last boundary: what
  * nobody caught ends here with one sentence.
  */
-import { complain, tell } from './cli/complain.ts';
+import { complain, tell, USAGE_EXIT } from './cli/complain.ts';
 import { readVersion } from './cli/version.ts';
+import { crashLines } from './words/cli/crash.ts';
 
 type Run = (args: readonly string[]) => Promise<number>;
 
@@ -14,10 +15,16 @@ const COMMANDS: Readonly<Record<string, () => Promise<Run>>> = {
   start: async () => (await import('./cli/start.ts')).startCommand,
   register: async () => (await import('./cli/register.ts')).registerCommand,
   doctor: async () => (await import('./cli/doctor.ts')).doctorCommand,
+  reload: async () => (await import('./cli/reload-command.ts')).reloadCommand,
   trust: async () => (await import('./cli/trust.ts')).trustCommand,
   audit: async () => (await import('./cli/audit.ts')).auditCommand,
+  archive: async () => (await import('./cli/archive.ts')).archiveCommand,
+  backup: async () => (await import('./cli/backup.ts')).backupCommand,
+  restore: async () => (await import('./cli/backup.ts')).restoreCommand,
   rehearsal: async () => (await import('./cli/rehearsal.ts')).rehearsalCommand,
 };
+
+const HELP: ReadonlySet<string> = new Set(['help', '--help', '-h']);
 
 async function main(argv: readonly string[]): Promise<number> {
   const [word, ...args] = argv;
@@ -25,24 +32,33 @@ async function main(argv: readonly string[]): Promise<number> {
     process.stdout.write(`${readVersion()}\n`);
     return 0;
   }
-  if (word === undefined || word === 'help' || word === '--help' || word === '-h' || args.includes('--help')) {
-    const { usageText } = await import('./cli/usage.ts');
-    process.stdout.write(usageText());
-    return word === undefined ? 2 : 0;
-  }
+  if (word === undefined) return help(undefined, USAGE_EXIT);
+  if (HELP.has(word)) return help(args[0]);
+  if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(word);
   const load = Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined;
   if (load === undefined) return unknownCommand(word);
   return (await load())(args);
 }
 
+async function help(word: string | undefined, exitCode = 0): Promise<number> {
+  const { commandUsage, overview } = await import('./cli/usage.ts');
+  const { outputLayout } = await import('./cli/terminal.ts');
+  const width = Math.min(outputLayout().width, 100);
+  const text = word === undefined || word.startsWith('-') ? overview(width) : commandUsage(word, width);
+  if (text === null) return unknownCommand(word ?? '');
+  process.stdout.write(text);
+  return exitCode;
+}
+
 async function unknownCommand(word: string): Promise<number> {
-  const { suggest } = await import('./app/suggest.ts');
-  const near = suggest(word, [...Object.keys(COMMANDS), 'help']);
-  const hint = near === null ? '' : ` Did you mean ${near}?`;
-  return complain({
-    text: `There is no command ${JSON.stringify(word)}.${hint}`,
-    next: `lockstep ${near ?? 'help'}`,
-  });
+  const { ARGUMENT_FAULTS } = await import('./words/cli/arguments.ts');
+  const { COMMANDS: typed } = await import('../commands/index.ts');
+  if (typed.some(({ name }) => name === word)) {
+    const { commandLine } = await import('./cli/installation.ts');
+    return complain(ARGUMENT_FAULTS.typedInChat(word, commandLine('console')));
+  }
+  const { suggest } = await import('./app/line/suggest.ts');
+  return complain(ARGUMENT_FAULTS.noCommand(word, suggest(word, [...Object.keys(COMMANDS), 'help'])));
 }
 
 /** What was written is flushed first; a handle that somebody left open doesn't keep the process. */
@@ -52,9 +68,7 @@ function end(code: number): void {
 }
 
 main(process.argv.slice(2)).then(end, (error: unknown) => {
-  tell(
-    `lockstep: something in Lockstep itself went wrong: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
-  );
-  tell('Next: run "lockstep doctor"; if it stays, report this text.');
+  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  for (const line of crashLines(what)) tell(line);
   end(1);
 });

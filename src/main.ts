@@ -10,17 +10,21 @@ import { createClock } from './adapters/system/clock.ts';
 import { hostName } from './adapters/system/host-name.ts';
 import { createIds } from './adapters/system/ids.ts';
 import { createTimers } from './adapters/system/timers.ts';
-import type { AppDeps, DoctorCheck, Runs } from './app/deps.ts';
-import { documentCommands } from './app/docs.ts';
-import { createInbound, type HandleInbound } from './app/inbound.ts';
-import { createPresent } from './app/present.ts';
-import { recordRestart } from './app/restart.ts';
-import type { ClusterConfig } from './domain/cluster.ts';
-import type { RunId } from './domain/ids.ts';
-import type { Platform } from './domain/person.ts';
-import type { Problem } from './domain/problem.ts';
-import { ok, type Result } from './domain/result.ts';
-import type { Run } from './domain/run.ts';
+import type { AppDeps, DoctorCheck, Runs } from './app/call/deps.ts';
+import { documentCommands } from './app/line/docs.ts';
+import { stepFigures } from './app/look/figures.ts';
+import { createInbound, type HandleInbound } from './app/door/inbound.ts';
+import { whyLapsed } from './app/call/givers.ts';
+import { createPresent } from './app/run/present.ts';
+import { recordRestart } from './app/run/restart.ts';
+import { tidyStaged } from './app/run/staged.ts';
+import { createTeller } from './app/run/tell-run.ts';
+import type { ClusterConfig } from './domain/facts/cluster.ts';
+import type { ClusterName, RunId } from './domain/base/ids.ts';
+import type { Platform } from './domain/policy/person.ts';
+import type { Problem } from './domain/base/problem.ts';
+import { ok, type Result } from './domain/base/result.ts';
+import type { Run } from './domain/run/run.ts';
 import { LXD_CATALOGUE } from './engine/catalogue.ts';
 import { createFailpoints, type Failpoints } from './engine/failpoints.ts';
 import { createMarkers } from './engine/markers.ts';
@@ -28,10 +32,13 @@ import { createOutbox, type Outbox } from './engine/outbox.ts';
 import { createRunner, type Runner } from './engine/runner.ts';
 import { logPatterns, releaseTable } from './lxd/data/index.ts';
 import type { ChatPort } from './ports/chat.ts';
+import type { Metrics } from './ports/metrics.ts';
 import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
 import { createOfferReader } from './probe/offers.ts';
+import { createStager, type Stager } from './probe/stager.ts';
 import { createProber } from './probe/probe.ts';
+import { createSharedProber } from './probe/shared.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -45,6 +52,8 @@ export interface LockstepOptions {
   /** Least time between two edits of one card, in ms. */
   readonly minEditMs: number;
   readonly helpNotes: readonly string[];
+  /** Absent where nobody counts. */
+  readonly metrics?: Metrics;
   localChecks(store: SqliteStore): Promise<readonly DoctorCheck[]>;
   /** Armed by a test that composes Lockstep itself; none otherwise. */
   readonly failpoints?: Failpoints;
@@ -56,8 +65,11 @@ export interface Lockstep {
   readonly store: SqliteStore;
   /** Takes up what an earlier process left; resolves when each of those runs ended or paused. */
   reconcile(): Promise<readonly Run[]>;
+  /** Fires when a run has no worker any more and that could not be written: only another process can take it up. */
+  readonly stranded: AbortSignal;
   runsIdle(): Promise<void>;
-  outboxIdle(): Promise<void>;
+  /** Of that platform alone, where one is named. */
+  outboxIdle(platform?: Platform): Promise<void>;
   /** Drains: what was sent is awaited and recorded, then everything is closed. Idempotent. */
   stop(): Promise<void>;
 }
@@ -68,7 +80,8 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const ids = createIds();
   const opened = openStore({ dataDir, command, clock, codeVersion });
   if (!opened.ok) return opened;
-  const store = opened.value;
+  const { metrics } = options;
+  const store = metrics === undefined ? opened.value : withStepsCounted(opened.value, metrics);
   const head = store.checkHead();
   if (!head.ok) log.warn(head.problem.text, { next: head.problem.next });
   const tokenKey = await findTokenKey(store, ids);
@@ -76,18 +89,20 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: options.agentSocket });
   const transport = connect();
   const installation = await findInstallation(store, ids);
+  const markers = createMarkers({ transport, clock, timers, installation });
   const looking = { releases: releaseTable, patterns: logPatterns, installation };
   const prober = createProber({ transport, clock, ids, log, ...looking });
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
   const present = createPresent({ store, clock, clusters, tokenKey });
   const outbox = createOutbox({ store, chats, present, clock, timers, log, minEditMs: options.minEditMs });
+  const stranded = new AbortController();
   const runner = createRunner({
     store,
     transport,
     prober,
     catalogue: LXD_CATALOGUE,
-    markers: createMarkers({ transport, clock, timers, installation }),
+    markers,
     releases: releaseTable,
     findCluster: (name) => clusters.find((cluster) => cluster.name === name),
     clock,
@@ -95,8 +110,12 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     log,
     codeVersion,
     failpoints: options.failpoints ?? createFailpoints(),
+    whyLapsed: (run) => whyLapsed({ store, clusters, chats }, run),
     onChange: () => outbox.kick(),
+    tell: createTeller({ store, chats, ids, log }),
+    onStranded: () => stranded.abort(),
   });
+  const stager = createStager({ connect, timers });
   const deps: AppDeps = {
     clusters,
     releases: releaseTable,
@@ -105,8 +124,10 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     timers,
     ids,
     log,
-    prober,
+    prober: createSharedProber({ prober, clock, atWorkSince: (name) => runningSince(store, name) }),
     offers: createOfferReader({ connect, ids }),
+    stager,
+    markers,
     runs: runsOver(runner, log),
     outbox,
     chats,
@@ -116,40 +137,69 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     localChecks: () => options.localChecks(store),
     docs: documentCommands(COMMANDS),
     helpNotes: options.helpNotes,
+    ...(metrics === undefined ? {} : { metrics }),
   };
-  return ok(assemble({ deps, store, runner, outbox, transport, timers }));
+  return ok(assemble({ deps, store, runner, stager, outbox, transport, timers, stranded: stranded.signal }));
+}
+
+/** What became of a step is counted once it is on record. */
+function withStepsCounted(store: SqliteStore, metrics: Metrics): SqliteStore {
+  return {
+    ...store,
+    async recordOutcome(change) {
+      const run = await store.recordOutcome(change);
+      const figures = stepFigures(run, change);
+      if (figures !== null) metrics.stepped(figures);
+      return run;
+    },
+  };
+}
+
+async function runningSince(store: SqliteStore, name: ClusterName): Promise<number | null> {
+  const run = await store.findActiveRun(name);
+  return run?.state === 'running' ? run.startedAt : null;
 }
 
 interface Parts {
   readonly deps: AppDeps;
   readonly store: SqliteStore;
   readonly runner: Runner;
+  readonly stager: Stager;
   readonly outbox: Outbox;
   readonly transport: Transport;
   readonly timers: Timers;
+  readonly stranded: AbortSignal;
 }
 
 /** What is said of the last step goes out if a chat takes it now; it is on record, and told at the next start otherwise. */
 const LAST_WORDS_MS = 3_000;
+/** A short command may be over before what an earlier process left on the members is gone. */
+const TIDY_MS = 10_000;
 /** A delivery that hangs is not waited for longer. */
 const DELIVERY_MS = 10_000;
 
-function assemble({ deps, store, runner, outbox, transport, timers }: Parts): Lockstep {
+function assemble({ deps, store, runner, stager, outbox, transport, timers, stranded }: Parts): Lockstep {
   let stopping: Promise<void> | null = null;
+  let tidying: Promise<void> = Promise.resolve();
   return {
     handle: createInbound(deps, COMMANDS),
     deps,
     store,
+    stranded,
     async reconcile() {
       await recordRestart(deps);
       outbox.kick();
-      return runner.reconcile();
+      tidying = tidyStaged(deps).catch((cause: unknown) => {
+        deps.log.error('what was staged could not be looked after', {}, cause);
+      });
+      const head = store.checkHead();
+      return runner.reconcile(head.ok ? null : { code: 'earlier-copy', problem: head.problem.text });
     },
     runsIdle: () => runner.idle(),
-    outboxIdle: () => outbox.idle(),
+    outboxIdle: (platform) => outbox.idle(platform),
     stop() {
       stopping ??= (async () => {
-        await runner.stop();
+        await Promise.all([runner.stop(), within(timers, TIDY_MS, tidying).then(() => stager.close())]);
         await within(timers, LAST_WORDS_MS, outbox.idle());
         await within(timers, DELIVERY_MS, outbox.stop());
         await transport.close();

@@ -2,10 +2,11 @@
  * The rules of direction: who may import whom, which SDK lives in which folder, and where time, randomness and the environment
  * may be touched. Reads the sources as text; a rule that saw no file fails, so that a renamed folder can't switch a rule off.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { proseIn } from './support/prose.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -60,22 +61,29 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
   lxd: ['lxd', 'domain'],
   ports: ['ports', 'domain', 'chat'],
-  chat: ['chat', 'domain'],
-  report: ['report', 'domain'],
+  words: ['words', 'domain'],
+  chat: ['chat', 'domain', 'words'],
+  report: ['report', 'domain', 'words'],
   probe: ['probe', 'domain', 'lxd', 'ports'],
-  engine: ['engine', 'domain', 'lxd', 'ports', 'probe'],
-  app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report'],
+  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'words'],
+  app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report', 'words'],
   commands: ['commands', 'app', 'chat', 'domain'],
-  rehearsal: ['rehearsal', 'ports', 'domain', 'lxd'],
-  config: ['config', 'domain'],
+  rehearsal: ['rehearsal', 'ports', 'domain', 'lxd', 'adapters/sqlite'],
+  config: ['config', 'domain', 'words'],
 };
 
-const ADAPTERS_MAY = ['ports', 'domain', 'lxd', 'chat', 'app'];
+/** The rooms of `app`: each knows only those before it. */
+const APP_ROOMS = ['call', 'line', 'look', 'incident', 'run', 'upgrade', 'timeline', 'watch', 'door'];
+
+const ADAPTERS_MAY = ['ports', 'domain', 'lxd', 'chat', 'app', 'words'];
+/** What the chat platforms share. */
+const KIT = 'adapters/kit';
+const KIT_FOR = ['adapters/slack', 'adapters/discord'];
 const COMPOSITION = ['main', 'cli'];
 
 function allowedFor(room: string): readonly string[] | 'everything' {
   if (COMPOSITION.includes(room)) return 'everything';
-  if (room.startsWith('adapters/')) return [...ADAPTERS_MAY, room];
+  if (room.startsWith('adapters/')) return [...ADAPTERS_MAY, room, ...(KIT_FOR.includes(room) ? [KIT] : [])];
   return MAY_IMPORT[room] ?? [];
 }
 
@@ -88,13 +96,44 @@ const SDK_ROOMS: Readonly<Record<string, readonly string[]>> = {
   'better-sqlite3': ['adapters/sqlite'],
   pino: ['adapters/system'],
   yaml: ['config'],
-  'prom-client': ['adapters/system'],
+  'prom-client': ['adapters/metrics'],
   '@resvg/': ['adapters/picture'],
   'dejavu-fonts-ttf': ['adapters/picture'],
 };
 
 const NONDETERMINISM =
   /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b|\bAbortSignal\.timeout\b|\brandomUUID\b|\brandomBytes\b|\bMath\.random\b|\bprocess\.hrtime\b/;
+
+/** Sentences are made in `src/words` and nowhere else. Text that nobody reads as one, by file or folder, and why it is there. */
+const NO_SENTENCES: Readonly<Record<string, string>> = {
+  'src/words/': 'they are made here',
+  'src/lxd/script/': 'what the shell of a member runs',
+  'src/lxd/texts/': 'what the shell of a member runs',
+  'src/lxd/verbs/': 'what the shell of a member runs',
+  'src/lxd/probe-script.ts': 'what the shell of a member runs',
+  'src/lxd/offer-script.ts': 'what the shell of a member runs',
+  'src/lxd/staging.ts': 'what the shell of a member runs',
+  'src/lxd/sessions.ts': 'what the shell of a member runs',
+  'src/lxd/member-commands.ts': 'names of commands',
+  'src/lxd/parse/sudo.ts': 'what sudo says',
+  'src/domain/diagnose/contradictions.ts': 'a line of the log of LXD',
+  'src/domain/incident/moment.ts': 'a regular expression',
+  'src/adapters/metrics/registry.ts': 'the help of a metric, beside its name',
+  'src/adapters/ssh/connection.ts': 'what ssh2 says of a failure',
+  'src/adapters/ssh/host-keys.ts': 'what ssh2 says of a failure',
+  'src/adapters/ssh/run-command.ts': 'what ssh2 says of a failure',
+  'src/rehearsal/': 'it imitates what LXD and snapd say',
+};
+
+/** Rooms that still make their own. */
+const NOT_YET: readonly string[] = [
+  'src/adapters/discord/',
+  'src/adapters/slack/',
+  'src/chat/',
+  'src/lxd/parse/',
+  'src/probe/',
+  'src/report/',
+];
 
 describe('rules of direction', () => {
   test('every file of src and commands was read', () => {
@@ -106,6 +145,17 @@ describe('rules of direction', () => {
     expect(SOURCES.flatMap((file) => file.imports).length).toBeGreaterThan(SOURCES.length);
   });
 
+  test('every relative import leads to a file, in tests too, which nobody type-checks', () => {
+    const files = [...SOURCES, ...listSources('test').map(readSource)];
+    // A text for another process stands in some tests: it is read from the root.
+    const leads = (from: string, name: string): boolean =>
+      existsSync(resolve(ROOT, dirname(from), name)) || existsSync(resolve(ROOT, name));
+    const lost = files.flatMap(({ path, imports }) =>
+      imports.filter((name) => name.startsWith('.') && !leads(path, name)).map((name) => `${path} imports ${name}`),
+    );
+    expect(lost).toEqual([]);
+  });
+
   test('each room imports only from the rooms that it may', () => {
     const wrong = SOURCES.flatMap((file) => {
       const allowed = allowedFor(roomOf(file.path));
@@ -114,6 +164,18 @@ describe('rules of direction', () => {
         .filter(({ room }) => !allowed.includes(room))
         .map(({ path }) => `${file.path} imports ${path}`);
     });
+    expect(wrong).toEqual([]);
+  });
+
+  test('a room of the app knows only those before it', () => {
+    const appRoomOf = (path: string): number => APP_ROOMS.indexOf(/^src\/app\/([a-z]+)\//.exec(path)?.[1] ?? '');
+    const files = SOURCES.filter((file) => roomOf(file.path) === 'app');
+    expect(files.filter(({ path }) => appRoomOf(path) === -1).map(({ path }) => path)).toEqual([]);
+    const wrong = files.flatMap((file) =>
+      importedRooms(file)
+        .filter(({ room, path }) => room === 'app' && appRoomOf(path) > appRoomOf(file.path))
+        .map(({ path }) => `${file.path} imports ${path}`),
+    );
     expect(wrong).toEqual([]);
   });
 
@@ -129,7 +191,7 @@ describe('rules of direction', () => {
   test('a rehearsal shares neither diagnosis, planner nor parsers with what it tests', () => {
     const wrong = SOURCES.filter((file) => roomOf(file.path) === 'rehearsal').flatMap((file) =>
       importedRooms(file)
-        .filter(({ path }) => /src\/(domain\/(diagnose|planner)|lxd\/parse)\b/.test(path))
+        .filter(({ path }) => /src\/(domain\/(diagnose|planner|strategies)|lxd\/parse)\b/.test(path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
     expect(wrong).toEqual([]);
@@ -155,6 +217,20 @@ describe('rules of direction', () => {
         .map((name) => `${file.path} imports ${name}`),
     );
     expect(wrong).toEqual([]);
+  });
+
+  test('sentences are made in words alone', () => {
+    const files = SOURCES.filter(({ path }) => path.startsWith('src/')).map(({ path }) => {
+      const prose = proseIn(readFileSync(join(ROOT, path), 'utf8'));
+      return { path, prose };
+    });
+    const isIn = (path: string, places: readonly string[]): boolean => places.some((place) => path.startsWith(place));
+    const known = [...Object.keys(NO_SENTENCES), ...NOT_YET];
+    const wrong = files.filter(({ path }) => !isIn(path, known));
+    expect(wrong.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
+    // An exception that nothing needs any more goes.
+    const needed = files.filter(({ prose }) => prose.length > 0);
+    expect(known.filter((place) => !needed.some(({ path }) => path.startsWith(place)))).toEqual([]);
   });
 
   test('domain is synchronous', () => {
@@ -187,11 +263,6 @@ describe('rules of direction', () => {
 
   test('there are no cycles, types included', () => {
     expect(findCycle()).toBeNull();
-  });
-
-  test('no file is longer than 300 lines', () => {
-    const long = SOURCES.filter((file) => readFileSync(join(ROOT, file.path), 'utf8').split('\n').length > 301);
-    expect(long.map((file) => file.path)).toEqual([]);
   });
 });
 

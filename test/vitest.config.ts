@@ -1,27 +1,39 @@
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+
+/** Files that start rehearsal clusters. They come first, since a long one at the end would keep a single core busy. */
+const CLUSTERS = [
+  'test/e2e/**/*.test.ts',
+  'test/rehearsal/{contract-looks,host}.test.ts',
+  'test/docs/commands.test.ts',
+];
+const ELSEWHERE = ['test/lab/**', 'test/**/*.{long,root}.test.ts', 'node_modules/**', 'dist/**'];
 
 /** The suite that runs anywhere, without root: everything but what waits for minutes and the scenarios on real LXD daemons. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
     projects: [
-      // Pure functions: nothing that one file could leave behind for the next, so modules are loaded once per worker.
-      { extends: true, test: { name: 'domain', include: ['test/domain/**/*.test.ts'], isolate: false } },
+      { extends: true, test: { name: 'clusters', include: CLUSTERS, exclude: ELSEWHERE } },
       {
         extends: true,
         test: {
           name: 'rest',
           include: ['test/**/*.test.ts'],
+          exclude: [...CLUSTERS, ...ELSEWHERE],
           globalSetup: ['test/support/not-run.ts'],
-          exclude: ['test/domain/**', 'test/lab/**', 'test/**/*.long.test.ts', 'node_modules/**', 'dist/**'],
         },
       },
     ],
-    // Most of the suite waits for other processes, so more workers than cores.
-    maxWorkers: 4,
-    testTimeout: 30_000,
-    hookTimeout: 60_000,
+    // Modules are loaded once per worker and not once per file, which would cost more than the tests: no file may leave anything
+    // behind for the next.
+    isolate: false,
+    // One for each core: a file that starts a rehearsal cluster has one at a time, and a cluster keeps a core busy.
+    maxWorkers: availableParallelism(),
+    // For what hangs: ten times what the slowest test takes on an idle machine.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
     coverage: {
       provider: 'v8',
       include: ['src/**/*.ts', 'commands/**/*.ts'],

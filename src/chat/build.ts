@@ -2,6 +2,7 @@
  * Small builders for the message model, so that a view reads like what it says. Pure; a bare string is plain text and is escaped
  * by whoever renders it.
  */
+import { commandWords, type Way } from '../domain/finding/way.ts';
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
 
 export type Part = string | Inline;
@@ -19,14 +20,18 @@ export function strong(words: string): Inline {
 }
 
 /** People and groups as the configuration names them, in a row: mentions where the platform has such an account. */
-export function people(principals: readonly string[], most: number = principals.length): readonly Part[] {
+export function people(
+  principals: readonly string[],
+  most: number = principals.length,
+  last: 'and' | 'or' = 'and',
+): readonly Part[] {
   const shown = principals.slice(0, most);
   const more = principals.length - shown.length;
   const named = shown.map((principal): Part => {
     return principal === '*' ? 'everybody' : { kind: 'user', principal, name: principal };
   });
   const all: readonly Part[] = more === 0 ? named : [...named, `${more} more`];
-  return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ' and ' : ', ', part]));
+  return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ` ${last} ` : ', ', part]));
 }
 
 /** ms since the epoch. */
@@ -83,10 +88,16 @@ export function nextWords(words: string): Block {
   return text('Next: ', ...withCommands(words));
 }
 
-const NAMES = 'status|explain|check|recover|approve|reject|abort|resume|wait|runs|incident|timeline|watch|doctor|help';
+const NAMES =
+  'status|explain|check|recover|upgrade|approve|reject|abort|resume|wait|runs|incident|timeline|watch|doctor|help';
 /** A bare one, as the console takes it: after a colon (`then: status prod`), or as the whole (`help`). */
-const BARE = `(?<=: )(?=status \\S|(?:recover|check) \\S+(?: --|$))|^(?=(?:${NAMES})(?: |$))(?!.*[.:]$)`;
+const BARE = `(?<=: )(?=status \\S|(?:recover|upgrade|check) \\S+(?: --|$))|^(?=(?:${NAMES})(?: |$))(?!.*[.:]$)`;
 const COMMAND = new RegExp(`(?:/lxd |${BARE})(?:"[^"]*"|(?! or |, |[.;:]\\s|[.;:)]*$).)+`, 'g');
+
+/** What to do, its command as it is typed. */
+export function wayParts({ act, command }: Way): readonly Part[] {
+  return command === null ? [act] : [`${act}: `, mono(`/lxd ${commandWords(command)}`)];
+}
 
 /** A sentence in which the commands that one could type stand out. */
 export function withCommands(words: string): readonly Part[] {

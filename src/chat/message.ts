@@ -3,7 +3,8 @@
  * travels only in `code` blocks; `plain` is always escaped by the renderer. Renderers clamp to their limits and say what was cut.
  */
 export type Inline =
-  | { readonly kind: 'plain'; readonly text: string }
+  /** `since`: the text is the time that has passed since then (ms since the epoch), and counts on where a message is drawn again. */
+  | { readonly kind: 'plain'; readonly text: string; readonly since?: number }
   | { readonly kind: 'strong'; readonly text: string }
   | { readonly kind: 'mono'; readonly text: string }
   /** ms since the epoch, UTC. */
@@ -46,6 +47,8 @@ export interface Action {
   readonly confirm: { readonly title: string; readonly text: string } | null;
   /** Words that the click needs besides: a form where the platform has one, the rest of the line at the console. */
   readonly ask?: Ask;
+  /** What does the same when it is typed, without what stands before a command. */
+  readonly command?: string;
 }
 
 export interface Ask {

@@ -1,29 +1,27 @@
 /** `lockstep audit verify`: reads the whole chain, also while another process works on the data directory. */
-import { assertNever } from '../domain/assert-never.ts';
+import { assertNever } from '../domain/base/assert-never.ts';
+import { judgeArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-file.ts';
 import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
-import type { Problem } from '../domain/problem.ts';
+import { dataFiles } from '../adapters/sqlite/data-files.ts';
+import type { Problem } from '../domain/base/problem.ts';
+import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
+import { usageOf } from '../words/cli/manual.ts';
+import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } from '../words/cli/records.ts';
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
 
-const USAGE = 'lockstep audit verify [--data DIR] [--expect HASH]';
+const USAGE = usageOf('audit');
 
-export function auditCommand(args: readonly string[]): Promise<number> {
-  return Promise.resolve(verify(args));
-}
-
-function verify(args: readonly string[]): number {
+export async function auditCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptions(args, { data: 'string', expect: 'string' } as const, USAGE);
   if (!parsed.ok) return complain(parsed.error);
   const { values, rest } = parsed.value;
   if (rest.length !== 1 || rest[0] !== 'verify') {
-    return complain({ text: 'audit knows one thing to do: verify.', next: `Usage: ${USAGE}` });
+    return complain(ARGUMENT_FAULTS.auditVerifies(USAGE));
   }
   if (values.expect !== undefined && !/^[0-9a-f]{64}$/.test(values.expect)) {
-    return complain({
-      text: '--expect takes a hash of 64 hexadecimal digits.',
-      next: 'Copy it from an export or the log.',
-    });
+    return complain(ARGUMENT_FAULTS.noHash());
   }
   const opened = openWithoutClusters(values.data);
   if (!opened.ok) return opened.exitCode;
@@ -31,18 +29,47 @@ function verify(args: readonly string[]): number {
   // A database that is no longer one is an answer to the question; a directory without one is not.
   if (!reader.ok) return reader.error.code === 'data-corrupt' ? tellProblem(reader.error) : complain(reader.error);
   try {
-    return verifyWith(reader.value, values.expect);
+    return await verifyWith(reader.value, dataFiles(opened.target.dataDir).archives, values.expect);
   } finally {
     reader.value.close();
   }
 }
 
-function verifyWith(reader: AuditReader, expect: string | undefined): number {
-  const verdict = reader.auditVerify(expect === undefined ? {} : { expect });
-  process.stdout.write(`${describe(verdict)}\n`);
+async function verifyWith(reader: AuditReader, archives: string, expect: string | undefined): Promise<number> {
+  const asked = reader.auditVerify(expect === undefined ? {} : { expect });
+  const older = await olderOf(reader, asked, archives, expect);
+  // What is expected may stand in an archive.
+  const verdict = older?.kind === 'whole' && older.hasExpected ? reader.auditVerify() : asked;
+  process.stdout.write(`${chainWords(verdict)}\n`);
+  if (older !== null) process.stdout.write(`${describeArchives(older, archives)}\n`);
   const head = headOf(reader, verdict);
   if (!head.ok) tellProblem(head.problem);
-  return verdict.ok && head.ok ? 0 : 1;
+  return verdict.ok && head.ok && (older === null || older.kind === 'whole') ? 0 : 1;
+}
+
+/** Null where nothing was archived, or the database itself is not whole. */
+async function olderOf(
+  reader: AuditReader,
+  verdict: AuditVerdict,
+  archives: string,
+  expect: string | undefined,
+): Promise<ArchivesVerdict | null> {
+  if (!verdict.ok && verdict.reason !== 'head') return null;
+  const last = reader.archived();
+  return last.sequence === 0 ? null : judgeArchives(archives, last, expect);
+}
+
+function describeArchives(verdict: ArchivesVerdict, archives: string): string {
+  switch (verdict.kind) {
+    case 'whole':
+      return archivesWholeWords(verdict.files, archives);
+    case 'missing':
+      return archiveMissingWords(verdict.last, archives);
+    case 'broken':
+      return badArchiveWords(verdict.path, verdict.read);
+    default:
+      return assertNever(verdict);
+  }
 }
 
 /** Also a head beside an unreadable table is told of, as far as the table can be read. */
@@ -62,25 +89,3 @@ function tellProblem({ text, next }: Problem): number {
 }
 
 type AuditVerdict = ReturnType<AuditReader['auditVerify']>;
-
-function describe(verdict: AuditVerdict): string {
-  if (verdict.ok) {
-    if (verdict.head === null) return 'The timeline is empty.';
-    return `The chain is whole: ${verdict.head.sequence} entries, the last is ${verdict.head.hash}.`;
-  }
-  switch (verdict.reason) {
-    case 'head':
-      return 'The chain is whole but does not hold the expected hash: its end was cut off, or it is another one.';
-    case 'gap':
-      return `The chain is broken: entry ${verdict.sequence} is missing, or stands elsewhere.`;
-    case 'unreadable':
-      return `The chain is broken at entry ${verdict.sequence}: it can't be read, the database is damaged.`;
-    case 'damaged':
-      return 'The chain is whole, but the indexes of the timeline are damaged: a list of some of its entries may lack one.';
-    case 'previous-hash':
-    case 'hash':
-      return `The chain is broken at entry ${verdict.sequence}: it, or the one before, was changed.`;
-    default:
-      return assertNever(verdict.reason);
-  }
-}

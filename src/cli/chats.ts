@@ -3,12 +3,14 @@
  * platform that hangs is bounded here, so that it holds up nothing else.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import type { DoctorCheck } from '../app/deps.ts';
-import type { ChatAdapter } from '../app/surface.ts';
-import type { Tokens } from '../config/tokens.ts';
-import type { ClusterConfig } from '../domain/cluster.ts';
+import type { DoctorCheck } from '../app/call/deps.ts';
+import type { ChatAdapter } from '../app/door/surface.ts';
+import type { Config } from '../config/load.ts';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
+import { goThrough } from '../adapters/kit/proxy.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
+import { silentChatWords } from '../words/cli/service.ts';
 
 /** Other servers than the platforms' own, for tests. */
 export interface Endpoints {
@@ -16,8 +18,12 @@ export interface Endpoints {
   readonly discordRest?: RestOptions;
 }
 
+/** What leads to the platforms. */
+export type Access = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy'>>;
+
 export interface ChatsOptions {
-  readonly tokens: Pick<Tokens, 'slack' | 'discord'>;
+  readonly access: Access;
+  /** Its content may change: each chat reads it at each use. */
   readonly clusters: readonly ClusterConfig[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -28,7 +34,8 @@ export interface ChatsOptions {
 const CHECK_LIMIT_MS = 20_000;
 
 export async function loadChats(options: ChatsOptions): Promise<readonly ChatAdapter[]> {
-  const { slack, discord } = options.tokens;
+  const { slack, discord, proxy = null } = options.access;
+  if (proxy !== null) goThrough(proxy);
   return [
     ...(slack === null ? [] : [await loadSlack(options, slack)]),
     ...(discord === null ? [] : [await loadDiscord(options, discord)]),
@@ -37,7 +44,7 @@ export async function loadChats(options: ChatsOptions): Promise<readonly ChatAda
 
 async function loadSlack(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
-  slack: NonNullable<Tokens['slack']>,
+  slack: NonNullable<Access['slack']>,
 ): Promise<ChatAdapter> {
   const { createSlackChat } = await import('../adapters/slack/index.ts');
   const apiUrl = endpoints?.slackApiUrl;
@@ -46,17 +53,18 @@ async function loadSlack(
 
 async function loadDiscord(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
-  discord: NonNullable<Tokens['discord']>,
+  discord: NonNullable<Access['discord']>,
 ): Promise<ChatAdapter> {
   const { createDiscordChat } = await import('../adapters/discord/index.ts');
-  const channels = clusters.flatMap(({ name, channels: { discord: channel } }) =>
-    channel === null ? [] : [{ cluster: name, channel }],
-  );
   const rest = endpoints?.discordRest;
   const here = { clock, timers, log: log.child({ platform: 'discord' }) };
   return createDiscordChat({
     ...discord,
-    channels,
+    get channels() {
+      return clusters.flatMap(({ name, channels: { discord: channel } }) =>
+        channel === null ? [] : [{ cluster: name, channel }],
+      );
+    },
     commands: COMMANDS,
     ...here,
     ...(rest === undefined ? {} : { rest }),
@@ -72,8 +80,12 @@ export async function checkChats(chats: readonly ChatAdapter[], timers: Timers):
 }
 
 function silent({ platform }: ChatAdapter): DoctorCheck {
-  const next = `No answer within ${CHECK_LIMIT_MS / 1000} s: see whether this host reaches it, by way of a proxy perhaps.`;
-  return { id: `${platform}-reachable`, target: platform, state: 'fail', next };
+  return {
+    id: `${platform}-reachable`,
+    target: platform,
+    state: 'fail',
+    next: silentChatWords(CHECK_LIMIT_MS / 1000),
+  };
 }
 
 /** For a process that asks once: what was opened for it is closed again. */

@@ -1,6 +1,6 @@
 /** What goes wrong before anything starts: one sentence and the next step on standard error, and exit code 2. */
 import { visibleLine } from '../chat/visible.ts';
-import type { Problem } from '../domain/problem.ts';
+import type { Problem } from '../domain/base/problem.ts';
 
 export const USAGE_EXIT = 2;
 

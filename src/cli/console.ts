@@ -4,19 +4,21 @@ import { createConsoleChat, type ConsoleChat } from '../adapters/console/chat.ts
 import { runInteractive } from '../adapters/console/interactive.ts';
 import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
 import { runPiped } from '../adapters/console/piped.ts';
+import { wrap } from '../adapters/console/columns.ts';
 import { createSession, isPersonName, type ConsoleSession } from '../adapters/console/session.ts';
-import { COLOURED, PLAIN } from '../adapters/console/style.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { createLog } from '../adapters/system/log.ts';
 import { osUser } from '../adapters/system/os-user.ts';
 import { COMMANDS } from '../../commands/index.ts';
-import type { DoctorCheck } from '../app/deps.ts';
-import type { RunState } from '../domain/run.ts';
+import type { DoctorCheck } from '../app/call/deps.ts';
 import { createFailpoints, type Failpoints } from '../engine/failpoints.ts';
 import { createLockstep, type Lockstep } from '../main.ts';
 import type { Log } from '../ports/system.ts';
+import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
+import { afterwardsWords, askedToEndWords, greetingWords, helpHintWords } from '../words/cli/console.ts';
+import { attachToService, BAD_ENDS, lostAnswers, tellOfService } from './attached.ts';
 import { complain, tell } from './complain.ts';
 import { checkConfigured } from './chats.ts';
 import { helpNotes } from './help-notes.ts';
@@ -24,13 +26,12 @@ import { localChecks } from './local-checks.ts';
 import { openTarget, type Target } from './open.ts';
 import { parseOptions } from './options.ts';
 import { onSignals } from './signals.ts';
+import { isScreen, outputLayout } from './terminal.ts';
 import { readVersion } from './version.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
-const PIPE_WIDTH = 100;
 /** Edits are cheap here, and in their order they tell the story. */
 const MIN_EDIT_MS = 0;
-const BAD_ENDS: ReadonlySet<RunState> = new Set(['failed', 'paused', 'stale']);
 
 /** `failpoints`: the command line gives none; a test that runs this command as its own process may. */
 export async function consoleCommand(args: readonly string[], failpoints = createFailpoints()): Promise<number> {
@@ -46,13 +47,16 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   if (!parsed.ok) return complain(parsed.error);
   const { values, rest } = parsed.value;
   if (rest.length > 0) {
-    return complain({ text: `console takes no argument ${JSON.stringify(rest[0])}.`, next: `Usage: ${USAGE}` });
+    return complain(ARGUMENT_FAULTS.extra('console', rest[0], USAGE));
   }
   if (values.as !== undefined && !isPersonName(values.as)) {
-    return complain({ text: `--as takes a name, not ${JSON.stringify(values.as)}.`, next: 'For example --as alice' });
+    return complain(ARGUMENT_FAULTS.noName(values.as));
   }
+  const attached = await attachToService(values);
+  if (attached !== null) return attached;
   const opened = await openTarget(values);
   if (!opened.ok) return opened.exitCode;
+  if (values.data === undefined && opened.target.rehearsal !== null) tellOfService();
   return runConsole(opened.target, { json: values.json, name: values.as ?? osUser(), failpoints });
 }
 
@@ -64,18 +68,15 @@ interface ConsoleOptions {
 
 async function runConsole(target: Target, options: ConsoleOptions): Promise<number> {
   const interactive = process.stdin.isTTY && process.stdout.isTTY && !options.json;
-  const output = createOutput(process.stdout, interactive);
+  const output = createOutput(process.stdout, interactive && isScreen());
   const chat = createConsoleChat({
     output,
     clock: createClock(),
     json: options.json,
     filesDirectory: join(target.dataDir, 'exports'),
-    layout: () => ({
-      width: terminalWidth(),
-      style: process.stdout.isTTY && process.stdout.hasColors() ? COLOURED : PLAIN,
-    }),
+    layout: outputLayout,
   });
-  const started = await openLockstep(target, chat, options.failpoints);
+  const started = await openLockstep(target, chat, { failpoints: options.failpoints, output });
   if (!started.ok) return complain(started.error);
   const lockstep = started.value;
   const session = createSession({
@@ -96,20 +97,22 @@ async function runConsole(target: Target, options: ConsoleOptions): Promise<numb
   }
 }
 
-/** Some terminals don't know their width and say 0. */
-export function terminalWidth(): number {
-  const { isTTY, columns } = process.stdout;
-  return isTTY && columns > 0 ? Math.max(40, Math.min(columns, 160)) : PIPE_WIDTH;
+interface Opening {
+  readonly failpoints?: Failpoints;
+  /** What stands on the same terminal as the log. */
+  readonly output?: TerminalOutput;
 }
 
 export function openLockstep(
   target: Target,
   chat: ConsoleChat,
-  failpoints = createFailpoints(),
+  { failpoints = createFailpoints(), output }: Opening = {},
 ): ReturnType<typeof createLockstep> {
   const { config, dataDir } = target;
   // A person at a terminal reads answers, not the log; warnings and errors stay.
-  const log = createLog({ level: config.logLevel === 'info' ? 'warn' : config.logLevel });
+  const level = config.logLevel === 'info' ? 'warn' : config.logLevel;
+  const screen = process.stderr.isTTY ? output?.screen : undefined;
+  const log = createLog({ level, ...(screen === undefined ? {} : { write: (line) => screen.print(line.trimEnd()) }) });
   for (const secret of config.secrets) log.registerSecret(secret);
   return createLockstep({
     clusters: config.clusters,
@@ -130,7 +133,7 @@ export function openLockstep(
 function checkTokens({ config, rehearsal }: Target, log: Log): Promise<readonly DoctorCheck[]> {
   if (rehearsal !== null || (config.slack === null && config.discord === null)) return Promise.resolve([]);
   const system = { clock: createClock(), timers: createTimers(), log };
-  return checkConfigured({ tokens: config, clusters: config.clusters, ...system });
+  return checkConfigured({ access: config, clusters: config.clusters, ...system });
 }
 
 interface Conversation {
@@ -150,26 +153,27 @@ async function converse(conversation: Conversation): Promise<number> {
   if (interactive) {
     const clusters = target.config.clusters.map((cluster) => cluster.name);
     const completion = { commands: COMMANDS, clusters };
-    await runInteractive({ input: process.stdin, stdout: process.stdout, output, session, chat, completion, stop });
+    const { stdin: input, stdout } = process;
+    await runInteractive({
+      input,
+      stdout,
+      output,
+      session,
+      chat,
+      completion,
+      stop,
+      afterwards: afterwardsWords('own'),
+    });
   } else {
     await Promise.race([reconciled, aborted(stop)]);
     await runPiped(process.stdin, session, stop);
   }
   if (stop.aborted) {
-    tell('lockstep: asked to end; what is under way finishes its step, and goes on at the next start.');
+    tell(`lockstep: ${askedToEndWords('own')}`);
     return 130;
   }
   const code = await exitCodeOf(lockstep, session, await reconciled);
   return lostAnswers(output) ? 1 : code;
-}
-
-/** What was done is on record, but a program that reads nothing must not take that for an answer. */
-function lostAnswers(output: TerminalOutput): boolean {
-  const reason = output.failure();
-  if (reason === null) return false;
-  tell(`lockstep: answers could not be written to standard output (${reason}).`);
-  tell('Next: make room there, then type "status" and "runs" again.');
-  return true;
 }
 
 /** 1 when a run that was handled here ended badly, or a throw reached the boundary. */
@@ -178,7 +182,7 @@ async function exitCodeOf(
   session: ConsoleSession,
   reconciled: Awaited<ReturnType<Lockstep['reconcile']>>,
 ): Promise<number> {
-  if (session.threw) return 1;
+  if (session.threw || lockstep.stranded.aborted) return 1;
   const handled = new Set([...session.runs, ...reconciled.map((run) => run.id)]);
   for (const id of handled) {
     const run = await lockstep.store.findRun(id);
@@ -195,14 +199,9 @@ interface Greeting {
 
 function greet(target: Target, session: ConsoleSession, { output, json }: Greeting): void {
   const { rehearsal, config } = target;
-  const names = config.clusters.map((cluster) => cluster.name).join(', ');
-  const where =
-    rehearsal === null
-      ? `Lockstep ${readVersion()}, clusters: ${names}.`
-      : `Lockstep ${readVersion()}, REHEARSAL "${rehearsal.scenario}": cluster ${names} is simulated on this machine, NOT production.`;
-  const roles = rehearsal === null ? '' : ' Try "status"; "/as alice" may operate, "/as bob" may approve.';
-  const line = `${where} You are ${session.name}.${roles}`;
-  if (output !== null) output.print(`${line} "help" lists the commands.`);
+  const clusters = config.clusters.map((cluster) => cluster.name);
+  const line = greetingWords({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
+  if (output !== null) output.print(wrap(`${line} ${helpHintWords()}`, outputLayout().width).join('\n'));
   else if (rehearsal !== null || !json) tell(line);
 }
 

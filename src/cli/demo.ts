@@ -4,25 +4,38 @@
  * Ends with 0 only if the cluster is really in step at the end.
  */
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { createConsoleChat } from '../adapters/console/chat.ts';
 import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
 import { createSession } from '../adapters/console/session.ts';
-import { COLOURED, PLAIN, type Style } from '../adapters/console/style.ts';
+import type { Style } from '../adapters/console/style.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { osUser } from '../adapters/system/os-user.ts';
 import { wrap } from '../adapters/console/columns.ts';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
 import type { Data } from '../domain/data.ts';
-import { describeDuration } from '../chat/words.ts';
 import type { Lockstep } from '../main.ts';
 import type { ChatPort, Rendered } from '../ports/chat.ts';
+import {
+  CHAPTERS,
+  type Chapter,
+  INTRODUCTION,
+  pictureWords,
+  tourEndedWords,
+  tourFailed,
+  tourOverWords,
+  tryYourselfWords,
+} from '../words/cli/tour.ts';
 import { complain, tell } from './complain.ts';
-import { openLockstep, terminalWidth } from './console.ts';
-import { CHAPTERS, INTRODUCTION, type Chapter } from './demo-script.ts';
+import { openLockstep } from './console.ts';
+import { onStage } from './demo-cards.ts';
 import { makeDirectory } from './directory.ts';
 import { exportTimeline } from './export.ts';
+import { commandLine } from './installation.ts';
 import { openConfigured, openWithoutClusters, type Target } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
 import { onSignals } from './signals.ts';
+import { isScreen, outputLayout } from './terminal.ts';
 
 const USAGE = 'lockstep demo [--data DIR]';
 const SCENARIO = 'downgraded-all';
@@ -45,13 +58,14 @@ export async function demoCommand(args: readonly string[]): Promise<number> {
     if (!opened.ok) return opened.exitCode;
     return await tour({ ...opened.target, rehearsal: { scenario: SCENARIO, dir } }, stop);
   } catch (error) {
-    const text = `The demo stopped: ${error instanceof Error ? error.message : String(error)}.`;
-    complain({ text, next: 'A rehearsal needs Linux. With your own cluster: lockstep console --config clusters.yaml' });
+    complain(tourFailed(error instanceof Error ? error.message : String(error)));
     return 1;
   } finally {
     await stopRehearsal(join(dir, 'rehearsal'));
   }
 }
+
+const RULE_WIDTH = 72;
 
 interface Stage {
   readonly output: TerminalOutput;
@@ -62,19 +76,11 @@ interface Stage {
 async function tour(target: Target, stop: AbortSignal): Promise<number> {
   const clock = createClock();
   const began = clock.monotonicMs();
-  const terminal = process.stdout.isTTY;
-  const style = terminal && process.stdout.hasColors() ? COLOURED : PLAIN;
-  const width = Math.min(terminalWidth(), 120);
-  const stage: Stage = { output: createOutput(process.stdout, terminal), style, width };
-  const chat = createConsoleChat({
-    output: stage.output,
-    clock,
-    json: false,
-    filesDirectory: join(target.dataDir, 'exports'),
-    layout: () => ({ width, style }),
-  });
+  const { style, width } = outputLayout();
+  const stage: Stage = { output: createOutput(process.stdout, isScreen()), style, width: Math.min(width, 100) };
+  const chat = createConsoleChat({ output: stage.output, clock, json: false, layout: outputLayout });
   const seen: Data[] = [];
-  const started = await openLockstep(target, { ...chat, ...listening(chat, seen) });
+  const started = await openLockstep(target, { ...chat, ...staged(chat, seen) }, { output: stage.output });
   if (!started.ok) return complain(started.error);
   const lockstep = started.value;
   const session = createSession({
@@ -85,44 +91,67 @@ async function tour(target: Target, stop: AbortSignal): Promise<number> {
     osUser: osUser(),
     waitsForRuns: true,
   });
+  const keys = muteKeys();
   try {
     narrate(stage, INTRODUCTION);
     await lockstep.reconcile();
+    await untilReadable(lockstep, target.config.clusters);
     for (const [index, chapter] of CHAPTERS.entries()) {
       open(stage, chapter, index);
-      for (const { person, line } of chapter.lines) {
-        stage.output.print(`\n${style.strong(`${person}> ${line}`)}`);
-        await session.line(`/as ${person}`, stop);
-        await session.line(line, stop);
-        if (stop.aborted) return ended();
-      }
+      await session.line(`/as ${chapter.person}`, stop);
+      await session.line(chapter.line, stop);
+      if (stop.aborted) return ended();
     }
     const healed = isHealed(seen);
     await close(stage, lockstep, target, { healed, tookMs: clock.monotonicMs() - began });
     return healed ? 0 : 1;
   } finally {
+    keys.close();
     await lockstep.stop();
   }
 }
 
+const MOST_LOOKS = 3;
+
+/** The members were started a moment ago. On a busy machine a first look can come too early for what the story begins with. */
+async function untilReadable({ deps }: Lockstep, clusters: readonly ClusterConfig[]): Promise<void> {
+  for (const cluster of clusters) {
+    for (let looks = 0; looks < MOST_LOOKS; looks += 1) {
+      const { members } = await deps.prober.probe(cluster);
+      if (members.some(({ facts }) => facts !== null && facts.nodes !== null)) break;
+    }
+  }
+}
+
 function ended(): number {
-  tell('lockstep: the tour was ended before its end, and its cluster with it.');
+  tell(`lockstep: ${tourEndedWords()}`);
   return 130;
 }
 
+/** Whoever presses a key meanwhile doesn't break the cards; Ctrl-C ends the tour. */
+function muteKeys(): { close(): void } {
+  if (!process.stdin.isTTY) return { close: () => undefined };
+  const keys = createInterface({ input: process.stdin, terminal: true });
+  keys.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+  return keys;
+}
+
 /** The chat, with an ear on what it says. */
-function listening(chat: ChatPort, seen: Data[]): Pick<ChatPort, 'post' | 'edit'> {
-  const hear = (rendered: Rendered): void => {
+function staged(chat: ChatPort, seen: Data[]): Pick<ChatPort, 'post' | 'edit'> {
+  const hear = (rendered: Rendered, thread: string | null, isEdit: boolean): Rendered | null => {
     if (rendered.data !== null) seen.push(rendered.data);
+    return onStage(rendered, { thread, isEdit, isScreen: isScreen() });
   };
   return {
-    post(address, rendered, nonce) {
-      hear(rendered);
-      return chat.post(address, rendered, nonce);
+    async post(address, rendered, nonce) {
+      const shown = hear(rendered, address.thread, false);
+      if (shown !== null) await chat.post({ ...address, thread: null }, shown, nonce);
+      return { kind: 'delivered', externalId: nonce };
     },
-    edit(address, id, rendered) {
-      hear(rendered);
-      return chat.edit(address, id, rendered);
+    async edit(address, id, rendered) {
+      const shown = hear(rendered, address.thread, true);
+      if (shown !== null) await chat.edit({ ...address, thread: null }, id, shown);
+      return { kind: 'delivered', externalId: id };
     },
   };
 }
@@ -143,13 +172,16 @@ export function isHealed(seen: readonly Data[]): boolean {
   );
 }
 
-function open({ output, style }: Stage, chapter: Chapter, index: number): void {
-  output.print(`\n${style.strong(`── ${index + 1} of ${CHAPTERS.length}: ${chapter.title} `.padEnd(72, '─'))}`);
-  narrate({ output, style, width: 100 }, chapter.words);
+function open(stage: Stage, { title, words, person, line }: Chapter, index: number): void {
+  const { output, style, width } = stage;
+  const rule = `── ${index + 1} of ${CHAPTERS.length}: ${title} `.padEnd(Math.min(width, RULE_WIDTH), '─');
+  output.print(`\n${style.strong(rule)}`);
+  narrate(stage, words);
+  output.print(wrap(`${person}> ${line}`, width).map(style.strong).join('\n'));
 }
 
-function narrate({ output, style, width }: Stage, words: readonly string[]): void {
-  for (const paragraph of words) output.print(wrap(paragraph, Math.min(width, 100)).map(style.faint).join('\n'));
+function narrate({ output, style, width }: Stage, words: string): void {
+  output.print(wrap(words, width).map(style.faint).join('\n'));
 }
 
 interface End {
@@ -158,15 +190,12 @@ interface End {
 }
 
 async function close(stage: Stage, lockstep: Lockstep, target: Target, { healed, tookMs }: End): Promise<void> {
+  const { output, style } = stage;
   const cluster = target.config.clusters[0]?.name ?? '';
   const files = await exportTimeline(lockstep, cluster, join(target.dataDir, 'exports'));
-  const said = healed
-    ? [`The cluster is in step again. The tour took ${describeDuration(tookMs)}.`]
-    : ['The cluster is NOT in step: this should not happen. The cards above say where it stopped.'];
-  stage.output.print('');
-  narrate(stage, [...said, 'The timeline, for people and for programs:']);
-  stage.output.print(files.join('\n'));
-  narrate(stage, [
-    'Next: "npm run console" gives you such a rehearsal to try yourself; with --config clusters.yaml it opens your own clusters.',
-  ]);
+  output.print(`\n${style.strong(tourOverWords(healed ? tookMs : null))}`);
+  const picture = files.find((path) => path.endsWith('.png')) ?? files.find((path) => path.endsWith('.svg'));
+  narrate(stage, pictureWords());
+  output.print(picture ?? files.join('\n'));
+  narrate(stage, tryYourselfWords(commandLine('console')));
 }

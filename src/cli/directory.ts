@@ -4,8 +4,9 @@
  */
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Problem } from '../domain/problem.ts';
-import { err, ok, type Result } from '../domain/result.ts';
+import type { Problem } from '../domain/base/problem.ts';
+import { err, ok, type Result } from '../domain/base/result.ts';
+import { OPENING_FAULTS } from '../words/cli/console.ts';
 
 export function makeDirectory(path: string): Result<string, Problem> {
   try {
@@ -13,11 +14,7 @@ export function makeDirectory(path: string): Result<string, Problem> {
     return ok(path);
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    return err({
-      code: 'data-unwritable',
-      text: `The data directory ${path} can’t be made (${reason}).`,
-      next: 'Name a directory that this user may write to, with --data DIR or LOCKSTEP_DATA.',
-    });
+    return err({ code: 'data-unwritable', ...OPENING_FAULTS.noDirectory(path, reason) });
   }
 }
 

@@ -2,14 +2,15 @@
 import { createConsoleChat } from '../adapters/console/chat.ts';
 import { createOutput } from '../adapters/console/output.ts';
 import { CONSOLE_ADDRESS } from '../adapters/console/session.ts';
-import { COLOURED, PLAIN } from '../adapters/console/style.ts';
 import { createClock } from '../adapters/system/clock.ts';
-import { examine } from '../app/doctor.ts';
-import { doctorMessage } from '../chat/views/doctor.ts';
+import { examine } from '../app/look/doctor.ts';
+import { doctorDetailMessage } from '../chat/views/doctor.ts';
 import { complain } from './complain.ts';
-import { openLockstep, terminalWidth } from './console.ts';
+import { openLockstep } from './console.ts';
+import { placeFiles } from './installation.ts';
 import { openConfigured } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
+import { outputLayout } from './terminal.ts';
 
 const USAGE = 'lockstep doctor [--config FILE] [--data DIR]';
 
@@ -20,14 +21,17 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
   const opened = openConfigured(parsed.value);
   if (!opened.ok) return opened.exitCode;
   const output = createOutput(process.stdout, false);
-  const style = process.stdout.isTTY && process.stdout.hasColors() ? COLOURED : PLAIN;
-  const layout = { width: terminalWidth(), style };
-  const chat = createConsoleChat({ output, clock: createClock(), json: false, layout: () => layout });
+  const chat = createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
   const started = await openLockstep(opened.target, chat);
   if (!started.ok) return complain(started.error);
   try {
-    const data = await examine(started.value.deps, opened.target.config.clusters);
-    await chat.post(CONSOLE_ADDRESS, { message: doctorMessage(data), data }, 'doctor');
+    const found = await examine(started.value.deps, opened.target.config.clusters);
+    const checks = found.checks.map((check) => ({
+      ...check,
+      next: check.next === null ? null : placeFiles(check.next),
+    }));
+    const data = { ...found, checks };
+    await chat.post(CONSOLE_ADDRESS, { message: doctorDetailMessage(data), data }, 'doctor');
     return data.checks.some((check) => check.state === 'fail') ? 1 : 0;
   } finally {
     await started.value.stop();

@@ -1,8 +1,8 @@
 /** Writes a cluster's timeline in every format into a directory: the same files that `timeline --format` gives. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileOf, subjectOf } from '../app/report.ts';
-import { requireClusterName } from '../domain/ids.ts';
+import { fileOf, subjectOf } from '../app/timeline/report.ts';
+import { requireClusterName } from '../domain/base/ids.ts';
 import type { Lockstep } from '../main.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
 

@@ -2,12 +2,14 @@
  * From the command line to clusters and a data directory: the named configuration, or a rehearsal when none is named. Prints every
  * problem of the configuration at once; whoever calls ends with exit code 2 then.
  */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { formatConfigProblems } from '../config/problem.ts';
 import { loadConfig, type Config } from '../config/load.ts';
-import { suggest } from '../app/suggest.ts';
+import { suggest } from '../app/line/suggest.ts';
+import { OPENING_FAULTS, putRightWords } from '../words/cli/console.ts';
 import { complain, tell, USAGE_EXIT } from './complain.ts';
 import { makeDirectory } from './directory.ts';
+import { placeFiles } from './installation.ts';
 
 export interface Target {
   readonly config: Config;
@@ -29,8 +31,7 @@ export type Opened = { readonly ok: true; readonly target: Target } | { readonly
 /** With `--config` that configuration, else the rehearsal. */
 export async function openTarget(options: TargetOptions): Promise<Opened> {
   if (options.config !== undefined && options.scenario !== undefined) {
-    const next = 'Leave out --config to open the rehearsal, or --scenario to open your clusters.';
-    return failed(complain({ text: '--scenario belongs to the rehearsal, --config to real clusters.', next }));
+    return failed(complain(OPENING_FAULTS.both()));
   }
   if (options.config === undefined) return openRehearsal(options);
   return openConfigured(options);
@@ -44,16 +45,30 @@ export function openConfigured(options: Pick<TargetOptions, 'config' | 'data'>):
   return made.ok ? opened : failed(complain(made.error));
 }
 
-/** The same for what keeps no data. */
-export function readConfigured({ config, data }: Pick<TargetOptions, 'config' | 'data'>): Opened {
-  const loaded = loadConfig({
+interface Reading extends Pick<TargetOptions, 'config' | 'data'> {
+  /** End of the places whose warnings the command is about to settle: they are not told. */
+  readonly settles?: string;
+}
+
+/** The same as values, for whoever tells the problems himself. */
+export function loadConfigured({
+  config,
+  data,
+}: Pick<TargetOptions, 'config' | 'data'>): ReturnType<typeof loadConfig> {
+  return loadConfig({
     cwd: process.cwd(),
     clusters: 'required',
     ...(config === undefined ? {} : { clustersPath: config }),
     ...(data === undefined ? {} : { dataDir: data }),
   });
+}
+
+/** The same for what keeps no data. */
+export function readConfigured({ settles, ...options }: Reading): Opened {
+  const loaded = loadConfigured(options);
   if (!loaded.ok) return failed(explain(loaded.error));
-  if (loaded.value.warnings.length > 0) process.stderr.write(formatConfigProblems(loaded.value.warnings));
+  const warnings = loaded.value.warnings.filter(({ where }) => settles === undefined || !where.endsWith(settles));
+  if (warnings.length > 0) process.stderr.write(placeFiles(formatConfigProblems(warnings)));
   return { ok: true, target: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
 }
 
@@ -66,6 +81,13 @@ export function openWithoutClusters(data: string | undefined): Opened {
   });
   if (!loaded.ok) return failed(explain(loaded.error));
   return { ok: true, target: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+}
+
+/** Where the data is, whatever else is wrong with the configuration; null when that can't be said. */
+export function findDataDir(data: string | undefined): string | null {
+  if (data !== undefined) return resolve(data);
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none' });
+  return loaded.ok ? loaded.value.dataDir : null;
 }
 
 async function openRehearsal({ data, scenario, fresh }: TargetOptions): Promise<Opened> {
@@ -84,7 +106,7 @@ async function openRehearsal({ data, scenario, fresh }: TargetOptions): Promise<
   if (!ready.ok) return ready;
   const loaded = loadConfig({
     cwd: process.cwd(),
-    clusters: 'required',
+    clusters: 'rehearsal',
     clustersPath: ready.config,
     dataDir: data === undefined ? join(dir, 'data') : home,
   });
@@ -110,21 +132,18 @@ async function startRehearsal({ dir, scenario, fresh }: Start): Promise<Ready> {
     const info = await ensureRehearsal({ dir, scenario, fresh });
     return { ok: true, config: info.config, scenario: info.scenario };
   } catch (error) {
-    const text = `The rehearsal can’t be started: ${error instanceof Error ? error.message : String(error)}.`;
-    return failed(complain({ text, next: 'Name your own clusters: lockstep console --config clusters.yaml' }));
+    return failed(complain(OPENING_FAULTS.rehearsal(error instanceof Error ? error.message : String(error))));
   }
 }
 
 export function unknownScenario(name: string, names: readonly string[]): number {
-  const near = suggest(name, names);
-  const text = `There is no rehearsal scenario ${JSON.stringify(name)}.${near === null ? '' : ` Did you mean ${near}?`}`;
-  return complain({ text, next: '"lockstep help" lists them.' });
+  return complain(OPENING_FAULTS.noScenario(name, suggest(name, names)));
 }
 
 function explain(problems: Parameters<typeof formatConfigProblems>[0]): number {
-  process.stderr.write(formatConfigProblems(problems));
+  process.stderr.write(placeFiles(formatConfigProblems(problems)));
   const errors = problems.filter((problem) => problem.severity === 'error').length;
-  tell(`lockstep: ${errors === 1 ? 'this has' : `these ${errors} have`} to be put right first; nothing was connected.`);
+  tell(`lockstep: ${putRightWords(errors)}`);
   return USAGE_EXIT;
 }
 

@@ -1,8 +1,10 @@
 /** `node:util` parseArgs as a result: an unknown or incomplete option is an answer with the nearest name, not a throw. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { suggest } from '../app/suggest.ts';
-import type { Problem } from '../domain/problem.ts';
-import { err, ok, type Result } from '../domain/result.ts';
+import { findOption, readOptionWord } from '../app/line/option-word.ts';
+import { suggest } from '../app/line/suggest.ts';
+import type { Problem } from '../domain/base/problem.ts';
+import { err, ok, type Result } from '../domain/base/result.ts';
+import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
 
 export type OptionTypes = Readonly<Record<string, 'string' | 'boolean'>>;
 
@@ -25,6 +27,9 @@ export function parseOptions<const T extends OptionTypes>(
   );
   try {
     const parsed = parseArgs({ args: [...args], options, allowPositionals: true, strict: true });
+    // Web pages and word processors make one dash of two hyphens, and then the option would be a word.
+    const dashed = parsed.positionals.find((word) => findOption(Object.keys(types), { text: word, quoted: false }));
+    if (dashed !== undefined) return err(unknownOption(dashed, Object.keys(types), usage));
     const values = Object.fromEntries(
       Object.entries(types).map(([name, type]) => [
         name,
@@ -48,22 +53,25 @@ export function parseOptionsAlone<const T extends OptionTypes>(
   if (!parsed.ok) return parsed;
   const [extra] = parsed.value.rest;
   if (extra === undefined) return ok(parsed.value.values);
-  const text = `${usage.split(' ')[1] ?? 'This'} takes no argument ${JSON.stringify(extra)}.`;
-  return err({ code: 'bad-argument', text, next: `Usage: ${usage}` });
+  return err({ code: 'bad-argument', ...ARGUMENT_FAULTS.extra(usage.split(' ')[1], extra, usage) });
 }
 
 function describe(error: unknown, args: readonly string[], names: readonly string[], usage: string): Problem {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  const next = `Usage: ${usage}`;
   if (code === 'ERR_PARSE_ARGS_UNKNOWN_OPTION') {
+    // One hyphen begins letters, of which there are none.
     const unknown = args.find(
-      (arg) => arg.startsWith('-') && !names.includes(arg.replace(/^-+/, '').split('=')[0] ?? ''),
+      (arg) => /^-[^-]/.test(arg) || (arg.startsWith('--') && !names.includes(arg.slice(2).split('=')[0] ?? '')),
     );
-    const name = (unknown ?? '').replace(/^-+/, '').split('=')[0] ?? '';
-    const near = suggest(name, names);
-    const hint = near === null ? '' : ` Did you mean --${near}?`;
-    return { code: 'unknown-option', text: `There is no option ${JSON.stringify(unknown ?? '')}.${hint}`, next };
+    return unknownOption(unknown ?? '', names, usage);
   }
-  const text = error instanceof Error ? (error.message.split('. ')[0] ?? error.message) : 'The arguments can’t be read';
-  return { code: 'bad-argument', text: `${text.replace(/\.$/, '')}.`, next };
+  const said = error instanceof Error ? error.message : '';
+  const option = /^Option '(?:-\w, )?(--[a-z-]+)/.exec(said)?.[1];
+  const how = /does not take an argument/.test(said) ? 'too-much' : 'missing';
+  return { code: 'bad-argument', ...ARGUMENT_FAULTS.value(option, how, usage) };
+}
+
+function unknownOption(typed: string, names: readonly string[], usage: string): Problem {
+  const near = suggest(readOptionWord(typed)?.name ?? '', names);
+  return { code: 'unknown-option', ...ARGUMENT_FAULTS.noOption(typed, near, usage) };
 }

@@ -1,9 +1,10 @@
 /** `lockstep register`: puts the commands into Discord, only when the definitions changed, and says what it did. */
 import { COMMANDS } from '../../commands/index.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
-import type { Synced } from '../adapters/discord/sync.ts';
+import { goThrough } from '../adapters/kit/proxy.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Tokens } from '../config/tokens.ts';
+import { clearedWords, correctThenWords, noScope, noToken, ownScope, registeredWords } from '../words/cli/discord.ts';
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
@@ -18,13 +19,11 @@ export async function registerCommand(args: readonly string[]): Promise<number> 
   if (!parsed.ok) return complain(parsed.error);
   const opened = openWithoutClusters(undefined);
   if (!opened.ok) return opened.exitCode;
-  const { discord } = opened.target.config;
+  const { discord, proxy } = opened.target.config;
+  if (proxy !== null) goThrough(proxy);
   const { clear } = parsed.value;
   if (discord !== null) return clear === undefined ? registerIn(discord, {}) : clearIn(discord, clear, {});
-  return complain({
-    text: 'There is no token for Discord in the environment or in .env; Slack needs no registration.',
-    next: 'Set DISCORD_BOT_TOKEN (the developer portal, "Bot", "Reset Token").',
-  });
+  return complain(noToken());
 }
 
 /** `rest` leads to another Discord in tests. */
@@ -33,7 +32,7 @@ export async function registerIn(discord: NonNullable<Tokens['discord']>, rest: 
   const registered = await registerCommands({ ...discord, commands: COMMANDS, rest });
   if (!registered.ok) return refused(registered.reason, 'lockstep register');
   const { synced, twins } = registered.value;
-  process.stdout.write(`${describe(synced, discord.guildId)}\n`);
+  process.stdout.write(`${registeredWords(synced, discord.guildId)}\n`);
   if (twins !== null) process.stdout.write(`${twins}\n`);
   return 0;
 }
@@ -45,40 +44,19 @@ export async function clearIn(
   rest: RestOptions,
 ): Promise<number> {
   if (where !== 'global' && !SERVER_ID.test(where)) {
-    const text = `--clear takes the word global or a server's id, not ${JSON.stringify(visibleLine(where).slice(0, 60))}.`;
-    return complain({ text, next: `Usage: ${USAGE}` });
+    return complain(noScope(visibleLine(where).slice(0, 60), USAGE));
   }
   const scope = where === 'global' ? null : where;
-  if (scope === discord.guildId) {
-    const text = `${place(scope)} is where the commands belong: DISCORD_GUILD_ID ${scope === null ? 'is not set' : 'says so'}.`;
-    return complain({ text, next: 'To move them, change DISCORD_GUILD_ID first.' });
-  }
+  if (scope === discord.guildId) return complain(ownScope(scope));
   const { clearCommands } = await import('../adapters/discord/index.ts');
   const cleared = await clearCommands({ ...discord, commands: COMMANDS, rest }, scope);
   if (!cleared.ok) return refused(cleared.reason, `lockstep register --clear ${where}`);
-  const names = cleared.value.join(', ');
-  process.stdout.write(
-    cleared.value.length === 0
-      ? `Nothing to take away: no command of Lockstep is registered for ${place(scope)}.\n`
-      : `Taken away for ${place(scope)}: ${names}.\n`,
-  );
+  process.stdout.write(`${clearedWords(scope, cleared.value)}\n`);
   return 0;
 }
 
 function refused(reason: string, again: string): number {
   tell(`lockstep: ${visibleLine(reason)}`);
-  tell(`Next: correct that, then: ${again}`);
+  tell(`Next: ${correctThenWords(again)}`);
   return 1;
-}
-
-function place(scope: string | null): string {
-  return scope === null ? 'every server' : `server ${scope}`;
-}
-
-function describe(synced: Synced, guildId: string | null): string {
-  const where = guildId === null ? 'for every server' : `in server ${guildId}`;
-  if (synced.kind === 'unchanged') return `Nothing changed: the ${synced.commands} commands ${where} are current.`;
-  const slow =
-    guildId === null ? ' It can take a while until every server shows them; with DISCORD_GUILD_ID it is at once.' : '';
-  return `Registered ${where}: ${synced.names.join(', ')}.${slow}`;
 }

@@ -1,5 +1,6 @@
 /** `lockstep rehearsal`: a rehearsal cluster in a process of its own, until a signal, `stopRehearsal`, or nobody uses it. */
 import { findScenario, SCENARIOS } from '../rehearsal/scenarios.ts';
+import { REHEARSAL_FAULTS, rehearsalRunsWords } from '../words/cli/console.ts';
 import { complain } from './complain.ts';
 import { unknownScenario } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
@@ -16,7 +17,7 @@ export async function rehearsalCommand(args: readonly string[]): Promise<number>
   if (!parsed.ok) return complain(parsed.error);
   const { scenario, dir, fresh, series = '5.21' } = parsed.value;
   if (scenario === undefined || dir === undefined) {
-    return complain({ text: 'A rehearsal needs a scenario and a directory.', next: `Usage: ${USAGE}` });
+    return complain(REHEARSAL_FAULTS.incomplete(USAGE));
   }
   if (findScenario(scenario) === undefined) {
     return unknownScenario(
@@ -25,20 +26,17 @@ export async function rehearsalCommand(args: readonly string[]): Promise<number>
     );
   }
   if (series !== '5.21' && series !== '5.0') {
-    return complain({ text: `There is no series ${JSON.stringify(series)}.`, next: '--series 5.21 or --series 5.0' });
+    return complain(REHEARSAL_FAULTS.series(series));
   }
   const stop = onSignals({ interrupts: true });
   const { runRehearsal } = await import('../rehearsal/run.ts');
   try {
     const rehearsal = await runRehearsal({ scenario, dir, fresh, series });
-    process.stdout.write(
-      `Rehearsal "${scenario}" runs, NOT production. Open it: lockstep console --config ${rehearsal.config}\n`,
-    );
+    process.stdout.write(`${rehearsalRunsWords(scenario, rehearsal.config)}\n`);
     stop.addEventListener('abort', () => void rehearsal.close(), { once: true });
     await rehearsal.ended;
     return 0;
   } catch (error) {
-    const text = `The rehearsal can’t run: ${error instanceof Error ? error.message : String(error)}.`;
-    return complain({ text, next: 'Name another directory with --dir, or end the one that runs there.' });
+    return complain(REHEARSAL_FAULTS.failed(error instanceof Error ? error.message : String(error)));
   }
 }

@@ -3,34 +3,48 @@
  * and the work that comes with the clock. A platform that is down stops neither another one nor a run.
  */
 import { COMMANDS } from '../../commands/index.ts';
+import { createReception } from '../adapters/console/reception.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import { createClock } from '../adapters/system/clock.ts';
+import { createIds } from '../adapters/system/ids.ts';
+import { osUser } from '../adapters/system/os-user.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { createSurface } from '../app/create-surface.ts';
-import type { DoctorCheck } from '../app/deps.ts';
-import type { ChatAdapter, Started, Surface } from '../app/surface.ts';
+import { createSurface } from '../app/door/create-surface.ts';
+import type { DoctorCheck } from '../app/call/deps.ts';
+import type { ChatAdapter, Started, Surface } from '../app/door/surface.ts';
+import { tidyStaged } from '../app/run/staged.ts';
+import { watchApprovals } from '../app/run/waiting.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { absentMessage, platformName } from '../chat/views/absent.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
-import { assertNever } from '../domain/assert-never.ts';
-import type { Problem } from '../domain/problem.ts';
-import { ok, type Result } from '../domain/result.ts';
-import type { Run } from '../domain/run.ts';
+import { KEEP_ALL, type KeepPolicy } from '../config/read-keep.ts';
+import type { Problem } from '../domain/base/problem.ts';
+import { ok, type Result } from '../domain/base/result.ts';
+import type { Run } from '../domain/run/run.ts';
 import { createLockstep, type Lockstep } from '../main.ts';
 import type { Log, Timers } from '../ports/system.ts';
-import { checkChats, loadChats, stopChats, type Endpoints } from './chats.ts';
+import { chatWords } from '../words/cli/service.ts';
+import { checkChats, loadChats, stopChats, type Access, type Endpoints } from './chats.ts';
+import { keep } from './keeping.ts';
+import type { Observed } from './observed.ts';
 
 export interface ServiceOptions {
-  readonly config: Pick<Config, 'clusters' | 'slack' | 'discord' | 'agentSocket'>;
+  readonly config: Pick<Config, 'clusters' | 'agentSocket'> & Access;
   readonly dataDir: string;
   readonly codeVersion: string;
   readonly command: string;
   readonly log: Log;
   readonly helpNotes: readonly string[];
   localChecks(store: SqliteStore): Promise<readonly DoctorCheck[]>;
+  /** How long its records are kept, as configured now; all of them when left out. */
+  keep?(): KeepPolicy;
   /** A line for whoever started it. */
   say(line: string): void;
+  /** Called each time the loop that comes with the clock went round, whatever became of its work. Never throws. */
+  onTurn?(store: SqliteStore): void;
+  /** Absent where nobody watches from outside. */
+  readonly observed?: Observed;
   readonly endpoints?: Endpoints;
   /** Around each chat, for tests that want to see what goes through it. */
   readonly around?: (chat: ChatAdapter) => ChatAdapter;
@@ -42,24 +56,32 @@ export interface Service {
   readonly greeted: Promise<void>;
   /** The runs that an earlier process left, once each has ended or paused. */
   readonly reconciled: Promise<readonly Run[]>;
+  /** The list of clusters has another content. */
+  reconfigured(): void;
+  /** An error that nobody caught: true when it is one chat's, which is connected anew. */
+  crashed(error: unknown): boolean;
   /** Nothing new is taken, runs finish their step, cards go out; then everything is closed. Idempotent. */
   stop(): Promise<void>;
 }
 
 const EXPIRY_MS = 15_000;
-const HEAD_MS = 24 * 3_600_000;
+const STAGED_MS = 60_000;
+const DAY_MS = 24 * 3_600_000;
 
 export async function startService(options: ServiceOptions): Promise<Result<Service, Problem>> {
-  const { config, log } = options;
+  const { config, log, observed } = options;
   const clock = createClock();
   const timers = createTimers();
-  const loaded = await loadChats({ ...options, tokens: config, clusters: config.clusters, clock, timers });
+  const loaded = await loadChats({ ...options, access: config, clusters: config.clusters, clock, timers });
   const chats = loaded.map(options.around ?? ((chat) => chat));
+  const { dataDir, codeVersion: version } = options;
+  const consoles = createReception({ dataDir, version, osUser: osUser(), ids: createIds(), log });
   const opened = await createLockstep({
     ...options,
     ...config,
-    chats,
+    chats: [...chats, consoles],
     minEditMs: 2_000,
+    ...(observed === undefined ? {} : { metrics: observed.metrics }),
     localChecks: async (store) => (await Promise.all([options.localChecks(store), checkChats(chats, timers)])).flat(),
   });
   if (!opened.ok) {
@@ -67,23 +89,45 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     return opened;
   }
   const lockstep = opened.value;
+  observed?.attach({ store: lockstep.store, clusters: config.clusters, chats });
   const stopping = new AbortController();
   const reconciled = lockstep.reconcile();
   reconciled.catch((cause: unknown) => log.error('what an earlier process left could not be taken up', {}, cause));
   const surface = createSurface(lockstep.deps, COMMANDS, lockstep.handle);
+  consoles.open({
+    handle: lockstep.handle,
+    settled: (run) => lockstep.deps.runs.settled(run),
+    findRun: (run) => lockstep.store.findRun(run),
+    cardsOut: () => lockstep.outboxIdle('console'),
+    clusterNames: () => config.clusters.map(({ name }) => name),
+  });
   const greeted = greet(chats, surface, options);
   const watch = startWatch(lockstep.deps);
-  const loops = keepTime(lockstep, { timers, log, signal: stopping.signal });
+  const time = { timers, log, signal: stopping.signal };
+  const loops = keepTime(lockstep, time, () => {
+    observed?.turned();
+    options.onTurn?.(lockstep.store);
+  });
+  const keeping = every(
+    DAY_MS,
+    () => keep({ store: lockstep.store, policy: options.keep?.() ?? KEEP_ALL, nowMs: clock.nowMs(), log }),
+    time,
+  );
   let stopped: Promise<void> | null = null;
   return ok({
     lockstep,
     greeted,
     reconciled,
+    reconfigured: () => watch.reconfigured(),
+    crashed: (error) => chats.some((chat) => chat.crashed?.(error) === true),
     stop() {
       stopped ??= (async () => {
         stopping.abort();
+        observed?.ends();
+        consoles.ends();
         await Promise.all([watch.stop(), stopChats(chats, timers)]);
-        await Promise.all([loops, lockstep.stop()]);
+        await Promise.all([loops, keeping.then(() => lockstep.stop())]);
+        consoles.close();
       })();
       return stopped;
     },
@@ -110,14 +154,9 @@ async function greet(chats: readonly ChatAdapter[], surface: Surface, options: S
 
 function lineOf({ chat, started }: Arrival): string {
   const name = platformName(chat.platform);
-  switch (started.kind) {
-    case 'ready':
-      return `${name}: connected as ${visibleLine(started.as)}.`;
-    case 'not-yet':
-      return `${name}: not connected yet, and tried again until it works. ${visibleLine(started.reason)}`;
-    default:
-      return assertNever(started);
-  }
+  return started.kind === 'ready'
+    ? chatWords(name, { ...started, as: visibleLine(started.as) })
+    : chatWords(name, { ...started, reason: visibleLine(started.reason) });
 }
 
 /** In the channels of the clusters that both platforms have: there somebody may be waiting on the other one. */
@@ -136,7 +175,7 @@ async function tellOthers(
     for (const channel of channels) {
       const message = absentMessage(late.platform, started.reason);
       const address = { platform, channel, user: null, thread: null };
-      await chat.post(address, { message, data: null }, `absent-${late.platform}-${channel}`);
+      await chat.post(address, { message, data: null }, createIds().messageId());
     }
   }
 }
@@ -148,16 +187,17 @@ interface Time {
 }
 
 /** Approvals end when their time is over, also when nobody types; the timeline's head stands in the log once a day. */
-async function keepTime({ store, deps }: Lockstep, time: Time): Promise<void> {
-  const expire = async (): Promise<void> => {
-    const expired = await store.expireRuns(deps.clock.nowMs());
-    if (expired.length > 0) deps.outbox.kick();
-  };
+async function keepTime({ store, deps }: Lockstep, time: Time, onTurn: () => void): Promise<void> {
   const tellHead = async (): Promise<void> => {
     const head = await store.timelineHead();
     if (head !== null) time.log.info('the head of the timeline', { sequence: head.sequence, hash: head.hash });
   };
-  await Promise.all([every(EXPIRY_MS, expire, time), every(HEAD_MS, tellHead, time)]);
+  const approvals = (): Promise<void> => watchApprovals(deps).finally(onTurn);
+  await Promise.all([
+    every(EXPIRY_MS, approvals, time),
+    every(STAGED_MS, () => tidyStaged(deps), time),
+    every(DAY_MS, tellHead, time),
+  ]);
 }
 
 async function every(ms: number, work: () => Promise<void>, { timers, log, signal }: Time): Promise<void> {

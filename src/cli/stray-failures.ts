@@ -29,13 +29,21 @@ export function isConnectionFailure(error: unknown): boolean {
 }
 
 /**
- * Logs a forgotten promise and a stray failed connection, and goes on. Any other uncaught error is logged, where secrets are
- * scrubbed, and ends the process with 1: what it left half-done is taken up by the next one.
+ * Logs a forgotten promise and a stray failed connection, and goes on. So it does where `isTaken`: a chat whose library failed is
+ * connected anew by itself. Any other uncaught error is logged, where secrets are scrubbed, and ends the process with 1: what it left
+ * half-done is taken up by the next one.
  */
-export function surviveStrayFailures(log: Pick<Log, 'error' | 'warn'>): void {
-  process.on('unhandledRejection', (cause) => log.error('a promise was rejected and nobody listened', {}, cause));
+export function surviveStrayFailures(
+  log: Pick<Log, 'error' | 'warn'>,
+  isTaken: (error: unknown) => boolean = () => false,
+): void {
+  process.on('unhandledRejection', (cause) => {
+    log.error('a promise was rejected and nobody listened', {}, cause);
+    isTaken(cause);
+  });
   process.on('uncaughtException', (error) => {
     if (isConnectionFailure(error)) return log.warn('a connection failed and nobody listened', { text: error.message });
+    if (isTaken(error)) return log.error('the library of a chat failed; that chat alone is connected anew', {}, error);
     log.error('an error that nobody expected; this process ends', {}, error);
     process.exit(1);
   });

@@ -1,10 +1,11 @@
 /** `lockstep trust <cluster>`: host keys shown, and written down after a person's yes. */
 import { createInterface } from 'node:readline/promises';
-import { scanHostKeys } from '../adapters/ssh/host-keys.ts';
+import { createHostKeyScanner } from '../adapters/ssh/host-keys.ts';
 import { trustCluster } from '../adapters/ssh/trust.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { suggest } from '../app/suggest.ts';
+import { suggest } from '../app/line/suggest.ts';
 import { visibleLine } from '../chat/visible.ts';
+import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
 import { complain } from './complain.ts';
 import { readConfigured } from './open.ts';
 import { parseOptions } from './options.ts';
@@ -17,28 +18,28 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return complain(parsed.error);
   const [name, ...more] = parsed.value.rest;
   if (name === undefined || more.length > 0) {
-    return complain({ text: 'trust takes the name of one cluster.', next: `Usage: ${USAGE}` });
+    return complain(ARGUMENT_FAULTS.oneCluster(USAGE));
   }
-  const opened = readConfigured({ config: parsed.value.values.config, data: undefined });
+  const opened = readConfigured({ config: parsed.value.values.config, data: undefined, settles: '.ssh.knownHosts' });
   if (!opened.ok) return opened.exitCode;
   const { clusters, agentSocket } = opened.target.config;
   const cluster = clusters.find((each) => each.name === name);
   if (cluster === undefined) {
     const names = clusters.map((each) => each.name);
-    const near = suggest(name, names);
-    return complain({
-      text: `There is no cluster ${JSON.stringify(name)}.${near === null ? '' : ` Did you mean ${near}?`}`,
-      next: `lockstep trust ${near ?? names[0] ?? '<cluster>'}`,
-    });
+    return complain(ARGUMENT_FAULTS.noCluster(name, suggest(name, names), names[0]));
   }
-  const timers = createTimers();
-  const summary = await trustCluster({
-    cluster,
-    scan: (target) => scanHostKeys(target, { timers, agentSocket }),
-    ask,
-    print: (line) => process.stdout.write(`${visibleLine(line)}\n`),
-  });
-  return summary.problems > 0 || summary.declined ? 1 : 0;
+  const scanner = createHostKeyScanner({ timers: createTimers(), agentSocket });
+  try {
+    const summary = await trustCluster({
+      cluster,
+      scan: (target, isKnown) => scanner.scan(target, isKnown),
+      ask,
+      print: (line) => process.stdout.write(`${visibleLine(line)}\n`),
+    });
+    return summary.problems > 0 || summary.declined ? 1 : 0;
+  } finally {
+    scanner.close();
+  }
 }
 
 /** Anything but an explicit yes, the end of input included, is a no. */

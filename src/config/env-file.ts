@@ -3,7 +3,12 @@
  * since a line that it can't read would otherwise swallow the next one. Knows no variable by name.
  */
 import { parseEnv } from 'node:util';
+import type { Place } from '../domain/base/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
+import { findOdd } from '../domain/base/shown.ts';
+import type { Advice } from '../words/advice.ts';
+import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
+import { YAML_FAULTS } from '../words/configuration/yaml.ts';
 
 export interface EnvFile {
   readonly values: ReadonlyMap<string, string>;
@@ -23,48 +28,66 @@ interface Assignment {
   readonly openQuote: string | null;
 }
 
-export function parseEnvFile(file: string, text: string): EnvFile {
+/** `foreign`: places with bytes that are no UTF-8. In a comment they do no harm. */
+export function parseEnvFile(file: string, text: string, foreign: readonly Place[] = []): EnvFile {
   const problems: ConfigProblem[] = [];
-  const report = (line: number, where: string, what: string, next: string): void => {
-    problems.push({ severity: 'error', file, line, where, text: what, next });
+  const report = (line: number, where: string, advice: Advice): void => {
+    problems.push({ severity: 'error', file, line, where, ...advice });
   };
   const lines = new Map<string, number>();
   const values = new Map<string, string>();
-  const { assignments, strays } = splitAssignments(text.replace(/^\u{feff}/u, '').split(/\r?\n/));
-  for (const line of strays) {
-    report(line, '', 'This line is neither NAME=value nor a comment.', 'Write NAME=value, or begin it with #.');
-  }
+  const { assignments, strays } = splitAssignments(text.split('\n'));
+  for (const { line, text: stray } of strays) report(line, '', ENVIRONMENT_FAULTS.stray(findOdd(stray)));
   for (const { name, line, text: source, openQuote } of assignments) {
     const before = lines.get(name);
-    if (before !== undefined) report(line, name, `This stands on line ${before} already.`, 'Keep one of the two.');
-    if (openQuote !== null) report(line, name, 'This quote is never closed.', `Close it with ${openQuote}.`);
+    if (before !== undefined) report(line, name, YAML_FAULTS.twice(before));
+    if (openQuote !== null) report(line, name, ENVIRONMENT_FAULTS.openQuote(openQuote));
+    const place = foreign.find((each) => each.line >= line && each.line < line + source.split('\n').length);
+    if (place !== undefined) report(place.line, name, YAML_FAULTS.foreign(place.column));
     lines.set(name, line);
-    values.set(name, parseEnv(source)[name] ?? '');
+    values.set(name, readValue(name, source.replace(/^[^=]*=\s*/, '')));
   }
   return { values, lines, problems };
 }
 
+/**
+ * `"$HOME"/lockstep` is one word, as in a shell: Node's parser takes what is in quotes and drops the rest. Of backquotes nobody knows
+ * what they would have given, so that they stay.
+ */
+function readValue(name: string, text: string): string {
+  const [, quoted = '', behind = ''] = /^("[^"]*"|'[^']*'|`[^`]*`)([^\s#"'`]+)\s*(?:#.*)?$/.exec(text) ?? [];
+  if (behind === '') return parseEnv(`${name}=${text}`)[name] ?? '';
+  return `${quoted.startsWith('`') ? quoted : quoted.slice(1, -1)}${behind}`;
+}
+
 function splitAssignments(content: readonly string[]): {
   readonly assignments: readonly Assignment[];
-  readonly strays: readonly number[];
+  readonly strays: readonly { readonly line: number; readonly text: string }[];
 } {
   const assignments: Assignment[] = [];
-  const strays: number[] = [];
+  const strays: { readonly line: number; readonly text: string }[] = [];
   for (let at = 0; at < content.length; at += 1) {
     const first = content[at] ?? '';
     if (/^\s*(?:#|$)/.test(first)) continue;
     const [, name, value = ''] = ASSIGNMENT.exec(first) ?? [];
     if (name === undefined) {
-      strays.push(at + 1);
+      strays.push({ line: at + 1, text: first });
       continue;
     }
     const quote = /^["'`]/.exec(value)?.[0];
     const isOpen = quote !== undefined && !value.slice(1).includes(quote);
-    const end = isOpen ? content.findIndex((line, index) => index > at && line.includes(quote)) : at;
+    const end = isOpen ? closingLine(content, at, quote) : at;
     const last = end === -1 ? at : end;
     const text = content.slice(at, last + 1).join('\n');
     assignments.push({ name, line: at + 1, text, openQuote: isOpen && end === -1 ? quote : null });
     at = last;
   }
   return { assignments, strays };
+}
+
+/** A line that begins another value with that very quote does not close this one: then both were forgotten. */
+function closingLine(content: readonly string[], from: number, quote: string): number {
+  const at = content.findIndex((line, index) => index > from && line.includes(quote));
+  const value = ASSIGNMENT.exec(content[at] ?? '')?.[2];
+  return value?.startsWith(quote) === true ? -1 : at;
 }

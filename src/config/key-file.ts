@@ -2,49 +2,27 @@
  * The private key of a cluster, looked at before anything connects: there, readable by us alone, a private key, without a
  * passphrase that nobody could type. Reads the beginning of the file's text and keeps none of it.
  */
+import type { Advice } from '../words/advice.ts';
+import { FILE_FAULTS } from '../words/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
-import type { BadValue } from './values.ts';
 
-export function findKeyProblem(files: ConfigFiles, path: string): BadValue | undefined {
+export function findKeyProblem(files: ConfigFiles, path: string): Advice | undefined {
   const facts = files.look(path);
-  if (facts.kind === 'missing') {
-    return {
-      text: `There is no key file ${path}.`,
-      next: 'Name the private key, or make one with ssh-keygen -t ed25519.',
-    };
-  }
-  if (facts.kind === 'other') {
-    return {
-      text: `The key file ${path} can't be read (${facts.reason}).`,
-      next: 'Name the private key, a regular file.',
-    };
-  }
-  if (!facts.readable) {
-    return {
-      text: `The key file ${path} may not be read by this user.`,
-      next: `chown it to the user who runs Lockstep.`,
-    };
-  }
-  if ((facts.mode & 0o077) !== 0) {
-    const mode = facts.mode.toString(8).padStart(4, '0');
-    return { text: `The key file ${path} may be read by others (mode ${mode}).`, next: `Run chmod 600 ${path}` };
-  }
+  if (facts.kind === 'missing') return FILE_FAULTS.noKey(path);
+  if (facts.kind === 'other') return FILE_FAULTS.keyUnreadable(path, facts.reason);
+  if (!facts.readable) return FILE_FAULTS.keyNotOurs(path);
+  // Kubernetes hands a secret over as root's file that the pod's group may read.
+  if ((facts.mode & (facts.own ? 0o077 : 0o007)) !== 0) return FILE_FAULTS.keyOpen(path, facts.mode);
   const read = files.read(path);
   return read.kind === 'text' ? findContentProblem(path, read.text) : undefined;
 }
 
-function findContentProblem(path: string, text: string): BadValue | undefined {
-  if (/^(?:ssh-|ecdsa-|sk-)/.test(text)) {
-    return { text: `${path} is a public key.`, next: 'Name the private key, the file without .pub.' };
-  }
+function findContentProblem(path: string, text: string): Advice | undefined {
+  if (/^(?:ssh-|ecdsa-|sk-)/.test(text)) return FILE_FAULTS.keyPublic(path);
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text) && !text.startsWith('PuTTY-User-Key-File')) {
-    return { text: `${path} holds no private key.`, next: 'Name the private key that ssh -i would take.' };
+    return FILE_FAULTS.keyNone(path);
   }
-  if (!isEncrypted(text)) return undefined;
-  return {
-    text: `The key ${path} has a passphrase, and nobody is there to type it.`,
-    next: 'Load it into ssh-agent and write agent: true in place of key:, or use a key without a passphrase.',
-  };
+  return isEncrypted(text) ? FILE_FAULTS.keyLocked(path) : undefined;
 }
 
 /** PEM says so in a header; OpenSSH's own format names its cipher first (PROTOCOL.key of OpenSSH). */

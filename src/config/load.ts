@@ -3,14 +3,21 @@
  * connects. The only place where the process's environment is read; everything else gets values.
  */
 import { homedir } from 'node:os';
-import { resolve } from 'node:path';
-import type { ClusterConfig } from '../domain/cluster.ts';
-import { err, ok, type Result } from '../domain/result.ts';
+import { basename, isAbsolute, resolve } from 'node:path';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import { err, ok, type Result } from '../domain/base/result.ts';
 import { parseEnvFile } from './env-file.ts';
 import { type ConfigFiles, nodeFiles } from './files.ts';
+import { type MetricsAddress, readMetrics } from './metrics.ts';
 import { defaultDataDir, expandPath } from './paths.ts';
 import { type ConfigProblem, sortProblems } from './problem.ts';
 import { type ReadClusters, readClusters } from './read-clusters.ts';
+import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
+import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
+import { type Beside, FILE_FAULTS } from '../words/configuration/files.ts';
+import { VALUE_FAULTS } from '../words/configuration/values.ts';
+import { passwordOf, type Proxy, readProxy } from './proxy.ts';
+import { KEEP_ALL, type KeepPolicy } from './read-keep.ts';
 import { readTokens, type Tokens } from './tokens.ts';
 import {
   checkVariable,
@@ -22,6 +29,7 @@ import {
   parseLogLevel,
   type Variables,
 } from './variables.ts';
+import { type DecidingFile, findWriters } from './writers.ts';
 
 export interface LoadOptions {
   /** The process's own when left out. */
@@ -34,13 +42,14 @@ export interface LoadOptions {
   readonly clustersPath?: string;
   /** From the command line; else LOCKSTEP_DATA, else the user's state directory. */
   readonly dataDir?: string;
-  /** `none` reads no clusters.yaml: for the rehearsal and for commands without clusters. */
-  readonly clusters: 'required' | 'none';
+  /** `none` reads no clusters.yaml: for commands without clusters. `rehearsal`: what is in it decides over nothing real. */
+  readonly clusters: 'required' | 'none' | 'rehearsal';
   readonly files?: ConfigFiles;
 }
 
 export interface Config extends Tokens {
   readonly clusters: readonly ClusterConfig[];
+  readonly keep: KeepPolicy;
   /** Absolute, null when none was read. */
   readonly clustersPath: string | null;
   /** Absolute. */
@@ -48,6 +57,10 @@ export interface Config extends Tokens {
   readonly logLevel: ConfiguredLogLevel;
   /** SSH_AUTH_SOCK, or null. */
   readonly agentSocket: string | null;
+  /** Null where nobody watches from outside. */
+  readonly metrics: MetricsAddress | null;
+  /** On the way to the chats, or null. */
+  readonly proxy: Proxy | null;
   /** To be told at the start; none of them is an error. */
   readonly warnings: readonly ConfigProblem[];
 }
@@ -58,26 +71,65 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
   const home = textOr(env['HOME'], homedir());
   const problems: ConfigProblem[] = [];
   const source = readEnvSource(options, files, problems);
-  problems.push(...findUnknownVariables(source));
-  const variables = collectVariables(env, source);
+  problems.push(...findUnknownVariables(source, FILE_VARIABLES));
+  const around = { environment: env, source, files, cwd: options.cwd, home };
+  const variables = withSecretFiles(collectVariables(env, source), around, problems);
   const agentSocket = textOr(env['SSH_AUTH_SOCK'], '') === '' ? null : textOr(env['SSH_AUTH_SOCK'], '');
   const clustersPath = options.clusters === 'none' ? null : findClustersPath(options, variables, home, problems);
-  const { clusters, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
+  const { clusters, keep, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
   problems.push(...found);
   const tokens = readTokens(variables, clusters, problems);
+  const metrics = readMetrics(variables, tokens, problems);
+  const proxy = readProxy(env, source, problems);
+  if (options.clusters !== 'rehearsal') {
+    problems.push(...findWriters(files, decidingFiles(options, source, clustersPath, clusters)));
+    if (clustersPath !== null) problems.push(...findAsserted(clustersPath.file, clusters, tokens));
+  }
   const dataDir = findDataDir({ options, variables, home, xdg: env['XDG_STATE_HOME'] }, problems);
   const logLevel = checkVariable(variables, 'LOCKSTEP_LOG_LEVEL', parseLogLevel, problems) ?? 'info';
   if (problems.some((problem) => problem.severity === 'error')) return err(sortProblems(problems));
   const warnings = sortProblems(problems);
   return ok({
     clusters,
+    keep,
     clustersPath: clustersPath?.path ?? null,
     dataDir,
     logLevel,
     agentSocket,
     ...tokens,
+    secrets: [...tokens.secrets, ...passwordOf(proxy)],
+    metrics,
+    proxy,
     warnings,
   });
+}
+
+/** Those that are there. A key that others may read is refused with its cluster. */
+function decidingFiles(
+  options: LoadOptions,
+  source: EnvSource,
+  clustersPath: NamedPath | null,
+  clusters: readonly ClusterConfig[],
+): readonly DecidingFile[] {
+  return [
+    ...(clustersPath === null ? [] : [clustersPath]),
+    ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
+    ...clusters.map(({ ssh: { knownHostsPath } }) => ({ file: knownHostsPath, path: knownHostsPath })),
+  ];
+}
+
+/** Beside a chat that proves who somebody is, a name that is only asserted is the weakest way to an approval. */
+function findAsserted(file: string, clusters: readonly ClusterConfig[], tokens: Tokens): readonly ConfigProblem[] {
+  if (tokens.slack === null && tokens.discord === null) return [];
+  const counts = ({ roles, approvals }: ClusterConfig): boolean =>
+    approvals.console && [...roles.approvers, ...approvals.breakGlass].some((name) => /^(?:console:|\*$)/.test(name));
+  return clusters.filter(counts).map(({ name }) => ({
+    severity: 'warning',
+    file,
+    line: null,
+    where: `clusters.${name}.approvals.console`,
+    ...CLUSTER_FAULTS.asserted(),
+  }));
 }
 
 function textOr(value: string | undefined, fallback: string): string {
@@ -89,21 +141,27 @@ function readEnvSource(options: LoadOptions, files: ConfigFiles, problems: Confi
   const path = resolve(options.cwd, file);
   const read = files.read(path);
   if (read.kind === 'text') {
-    const parsed = parseEnvFile(file, read.text);
+    const parsed = parseEnvFile(file, read.text, read.foreign);
     problems.push(...parsed.problems);
     const facts = files.look(path);
     if (facts.kind === 'file' && (facts.mode & 0o077) !== 0 && parsed.values.size > 0) {
-      const text = 'Others on this machine may read the tokens in this file.';
-      problems.push({ severity: 'warning', file, line: null, where: '', text, next: `Run chmod 600 ${path}` });
+      problems.push({ severity: 'warning', file, line: null, where: '', ...FILE_FAULTS.openTokens(path) });
     }
     return { file, parsed };
   }
-  if (read.kind === 'unreadable' || options.envFile !== undefined) {
-    const text = read.kind === 'missing' ? 'There is no such file.' : `It can't be read (${read.reason}).`;
-    const next = 'Copy .env.example to it, or correct the path.';
-    problems.push({ severity: 'error', file, line: null, where: '', text, next });
+  const beside = read.kind === 'missing' ? findBeside(files, path, [`${path}.txt`]) : null;
+  if (read.kind === 'unreadable' || options.envFile !== undefined || beside !== null) {
+    const severity = read.kind === 'missing' && options.envFile === undefined ? 'warning' : 'error';
+    const advice = FILE_FAULTS.env(read.kind === 'missing' ? null : read.reason, beside);
+    problems.push({ severity, file, line: null, where: '', ...advice });
   }
   return { file, parsed: null };
+}
+
+/** What people's programs call the file instead. */
+function findBeside(files: ConfigFiles, path: string, others: readonly string[]): Beside | null {
+  const other = others.find((each) => each !== path && files.look(each).kind === 'file');
+  return other === undefined ? null : { path: other, name: basename(path) };
 }
 
 interface NamedPath {
@@ -126,21 +184,28 @@ function findClustersPath(
   const path = expandPath(variable.value, options.cwd, home);
   if (path.ok) return { file: variable.value, path: path.value };
   const { file, line } = variable;
-  const text = `The path ${JSON.stringify(variable.value)} ${path.error}.`;
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_CONFIG', text, next: 'Write an absolute path.' });
+  const advice = VALUE_FAULTS.path(variable.value, path.error);
+  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_CONFIG', ...advice });
   return null;
 }
 
 type Machine = Parameters<typeof readClusters>[1];
 
 function loadClusters(named: NamedPath | null, machine: Machine): ReadClusters {
-  if (named === null) return { clusters: [], problems: [] };
+  if (named === null) return { clusters: [], keep: KEEP_ALL, problems: [] };
   const read = machine.files.read(named.path);
-  if (read.kind === 'text') return readClusters({ ...named, text: read.text }, machine);
-  const text = read.kind === 'missing' ? 'There is no such file.' : `It can't be read (${read.reason}).`;
-  const next =
-    'Copy deploy/clusters.example.yaml there and fill it in, or name yours with --config or LOCKSTEP_CONFIG.';
-  return { clusters: [], problems: [{ severity: 'error', file: named.file, line: null, where: '', text, next }] };
+  if (read.kind === 'text') return readClusters({ ...named, ...read }, machine);
+  const stem = named.path.replace(/\.ya?ml$/, '');
+  const others = [`${stem}.yml`, `${stem}.yaml`, `${named.path}.txt`];
+  const advice =
+    read.kind === 'missing'
+      ? FILE_FAULTS.clusters(null, findBeside(machine.files, named.path, others))
+      : FILE_FAULTS.clusters(read.reason, null);
+  return {
+    clusters: [],
+    keep: KEEP_ALL,
+    problems: [{ severity: 'error', file: named.file, line: null, where: '', ...advice }],
+  };
 }
 
 interface DataDirSources {
@@ -156,9 +221,15 @@ function findDataDir({ options, variables, home, xdg }: DataDirSources, problems
   const fallback = defaultDataDir(xdg, home);
   if (variable === undefined) return fallback;
   const path = expandPath(variable.value, options.cwd, home);
-  if (path.ok) return path.value;
   const { file, line } = variable;
-  const text = `The path ${JSON.stringify(variable.value)} ${path.error}.`;
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_DATA', text, next: 'Write an absolute path.' });
+  if (path.ok) {
+    if (path.value === resolve(options.cwd, variable.value) && !isAbsolute(variable.value)) {
+      const advice = FILE_FAULTS.dataBelow(variable.value, path.value);
+      problems.push({ severity: 'warning', file, line, where: 'LOCKSTEP_DATA', ...advice });
+    }
+    return path.value;
+  }
+  const advice = VALUE_FAULTS.path(variable.value, path.error);
+  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_DATA', ...advice });
   return fallback;
 }

@@ -1,9 +1,10 @@
 /** The members of a cluster: names, hosts, ports, and that none of them stands twice. */
-import type { Member } from '../domain/cluster.ts';
-import { NAME_PATTERN, requireMemberName } from '../domain/ids.ts';
+import type { Member } from '../domain/facts/cluster.ts';
+import { MEMBER_NAME_PATTERN, requireMemberName } from '../domain/base/ids.ts';
 import { checked } from './checked.ts';
 import { parseHost } from './values.ts';
-import { report, type Reading } from './yaml-document.ts';
+import { CLUSTER_FAULTS, type Second } from '../words/configuration/clusters.ts';
+import { report, warn, type Reading } from './yaml-document.ts';
 import { type Field, readFields, readInteger, readList, readText } from './yaml-fields.ts';
 
 const SHAPE = { required: ['name', 'host'], optional: ['port'] };
@@ -12,15 +13,16 @@ export function readMembers(reading: Reading, field: Field): readonly Member[] {
   const items = readList(reading, field);
   if (items === null) return [];
   if (items.length === 0) {
-    report(reading, field.line, field.where, 'A cluster has at least one member.', 'Add - {name: m1, host: 10.0.0.1}.');
+    report(reading, field.line, field.where, CLUSTER_FAULTS.noMember());
   }
   const seen = new Map<string, number>();
   const members: Member[] = [];
   for (const item of items) {
     const member = readMember(reading, item);
     if (member === null) continue;
-    refuseSecond(reading, item, seen, `name ${member.name}`);
-    refuseSecond(reading, item, seen, `host ${member.host.toLowerCase().replace(/\.$/, '')}, port ${member.port}`);
+    const { name, host, port } = member;
+    refuseSecond(reading, item, seen, { of: 'name', name });
+    refuseSecond(reading, item, seen, { of: 'host', host: host.toLowerCase().replace(/\.$/, ''), port });
     members.push(member);
   }
   return members;
@@ -30,7 +32,11 @@ function readMember(reading: Reading, item: Field): Member | null {
   const fields = readFields(reading, item, SHAPE);
   if (fields === null) return null;
   const name = readName(reading, fields.get('name'));
-  const host = checked(reading, fields.get('host'), parseHost);
+  const hostField = fields.get('host');
+  const host = checked(reading, hostField, parseHost);
+  if (hostField !== undefined && host !== null && /^\d+(?:\.\d+){0,2}$/.test(host)) {
+    warn(reading, hostField.line, hostField.where, CLUSTER_FAULTS.shortAddress(host));
+  }
   const portField = fields.get('port');
   const port = portField === undefined ? 22 : readInteger(reading, portField, { least: 1, most: 65_535 });
   return name === null || host === null || port === null ? null : { name, host, port };
@@ -39,30 +45,17 @@ function readMember(reading: Reading, item: Field): Member | null {
 function readName(reading: Reading, field: Field | undefined): Member['name'] | null {
   const text = field === undefined ? null : readText(reading, field);
   if (field === undefined || text === null) return null;
-  if (NAME_PATTERN.test(text)) return requireMemberName(text);
-  const problem = `${JSON.stringify(text)} is not the name of a member.`;
-  report(
-    reading,
-    field.line,
-    field.where,
-    problem,
-    'Write it as lxc cluster list shows it: letters, digits, dots, dashes.',
-  );
+  if (MEMBER_NAME_PATTERN.test(text)) {
+    if (/\s/.test(text)) warn(reading, field.line, field.where, CLUSTER_FAULTS.blankInName(text));
+    return requireMemberName(text);
+  }
+  report(reading, field.line, field.where, CLUSTER_FAULTS.memberName(text));
   return null;
 }
 
-function refuseSecond(reading: Reading, item: Field, seen: Map<string, number>, what: string): void {
-  const before = seen.get(what);
-  if (before === undefined) {
-    seen.set(what, item.line);
-    return;
-  }
-  const text = `The ${what} stands on line ${before} already.`;
-  report(
-    reading,
-    item.line,
-    item.where,
-    text,
-    'Each member has a name and an address of its own: correct one of the two.',
-  );
+function refuseSecond(reading: Reading, item: Field, seen: Map<string, number>, second: Second): void {
+  const key = JSON.stringify(second);
+  const before = seen.get(key);
+  if (before === undefined) seen.set(key, item.line);
+  else report(reading, item.line, item.where, CLUSTER_FAULTS.secondMember(second, before));
 }

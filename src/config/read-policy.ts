@@ -1,8 +1,11 @@
 /** Who may do what, and when: the sections `roles`, `approvals`, `changeWindow`, `watch`, with their defaults. */
-import type { ApprovalPolicy, BackupPolicy, ChangeWindow, Roles, Weekday } from '../domain/cluster.ts';
-import { err, ok, type Result } from '../domain/result.ts';
+import type { ApprovalPolicy, BackupPolicy, ChangeWindow, Roles, Weekday } from '../domain/facts/cluster.ts';
+import { err, ok, type Result } from '../domain/base/result.ts';
 import { checked, checkedList } from './checked.ts';
-import { type BadValue, parseDuration, parsePrincipal, parseTimeOfDay, parseTimeZone } from './values.ts';
+import type { Advice } from '../words/advice.ts';
+import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
+import { VALUE_FAULTS } from '../words/configuration/values.ts';
+import { parseDuration, parsePrincipal, parseTimeOfDay, parseTimeZone } from './values.ts';
 import { report, warn, type Reading } from './yaml-document.ts';
 import { type Field, readBoolean, readFields, readInteger } from './yaml-fields.ts';
 
@@ -19,10 +22,25 @@ const DEFAULT_APPROVALS: ApprovalPolicy = {
 
 const DEFAULT_BACKUPS: BackupPolicy = { keep: 5, olderThanMs: 30 * 86_400_000 };
 
+const ROLES = {
+  required: [],
+  optional: Object.keys(READ_ONLY),
+  filled: ['viewers'],
+};
+const APPROVALS = {
+  required: [],
+  optional: ['required', 'allowRequester', 'expires', 'console', 'breakGlass'],
+  filled: ['required', 'console'],
+};
+const CHANGE_WINDOW = {
+  required: ['from', 'to'],
+  optional: ['days', 'timezone'],
+  filled: ['days', 'timezone'],
+};
+
 /** Without roles everybody may look and nobody may change. A role that is left out names nobody, `viewers` everybody. */
 export function readRoles(reading: Reading, field: Field | undefined): Roles {
-  const fields =
-    field === undefined ? null : readFields(reading, field, { required: [], optional: Object.keys(READ_ONLY) });
+  const fields = field === undefined ? null : readFields(reading, field, ROLES);
   if (fields === null) return READ_ONLY;
   for (const name of ['operators', 'approvers']) warnOfEverybody(reading, fields.get(name));
   return {
@@ -34,14 +52,13 @@ export function readRoles(reading: Reading, field: Field | undefined): Roles {
 
 function warnOfEverybody(reading: Reading, field: Field | undefined): void {
   if (field === undefined || !checkedList({ ...reading, problems: [] }, field, parsePrincipal).includes('*')) return;
-  const next = 'Name people, groups or roles instead.';
-  warn(reading, field.line, field.where, '"*" lets everybody who can write to the bot change this cluster.', next);
+  warn(reading, field.line, field.where, CLUSTER_FAULTS.everybody());
 }
 
 export function readApprovals(reading: Reading, field: Field | undefined, roles: Roles): ApprovalPolicy {
-  const shape = { required: [], optional: ['required', 'allowRequester', 'expires', 'console', 'breakGlass'] };
-  const fields = field === undefined ? null : readFields(reading, field, shape);
+  const fields = field === undefined ? null : readFields(reading, field, APPROVALS);
   if (fields === null) return DEFAULT_APPROVALS;
+  warnOfEverybody(reading, fields.get('breakGlass'));
   const flag = (name: 'allowRequester' | 'console'): boolean => {
     const value = fields.get(name);
     return value === undefined ? DEFAULT_APPROVALS[name] : (readBoolean(reading, value) ?? DEFAULT_APPROVALS[name]);
@@ -55,7 +72,7 @@ export function readApprovals(reading: Reading, field: Field | undefined, roles:
   };
 }
 
-function parseExpiry(text: string): Result<number, BadValue> {
+function parseExpiry(text: string): Result<number, Advice> {
   return parseDuration(text, { least: '1m', most: '7d' });
 }
 
@@ -66,39 +83,30 @@ function readRequired(reading: Reading, field: Field | undefined, roles: Roles):
   const people = new Set(roles.approvers);
   const countable = roles.approvers.every((name) => name !== '*' && !/^(?:slack:group|discord:role):/.test(name));
   if (countable && people.size > 0 && people.size < value) {
-    const text = `${value} approvals are required, but only ${people.size} approver${people.size === 1 ? ' is' : 's are'} named.`;
-    report(reading, field.line, field.where, text, 'Name more people under roles.approvers, or require fewer.');
+    report(reading, field.line, field.where, CLUSTER_FAULTS.tooFewApprovers(value, people.size));
   }
   return value;
 }
 
 export function readChangeWindow(reading: Reading, field: Field | undefined): ChangeWindow | null {
-  const shape = { required: ['from', 'to'], optional: ['days', 'timezone'] };
-  const fields = field === undefined ? null : readFields(reading, field, shape);
+  const fields = field === undefined ? null : readFields(reading, field, CHANGE_WINDOW);
   if (field === undefined || fields === null) return null;
   const days = fields.has('days') ? checkedList(reading, fields.get('days'), parseWeekday) : WEEKDAYS;
   const from = checked(reading, fields.get('from'), parseTimeOfDay);
   const to = checked(reading, fields.get('to'), parseTimeOfDay);
   const timezone = fields.has('timezone') ? checked(reading, fields.get('timezone'), parseTimeZone) : 'UTC';
-  if (days.length === 0) {
-    report(
-      reading,
-      field.line,
-      field.where,
-      'No day is left to change anything.',
-      'Write days: [mon, tue], or leave days out.',
-    );
-  }
+  if (days.length === 0) report(reading, field.line, field.where, CLUSTER_FAULTS.noDay());
   return from === null || to === null || timezone === null ? null : { days, from, to, timezone };
 }
 
-function parseWeekday(text: string): Result<Weekday, BadValue> {
-  const day = WEEKDAYS.find((name) => name === text.toLowerCase());
+function parseWeekday(text: string): Result<Weekday, Advice> {
+  const [, begun] = /^(mon|tue|wed|thu|fri|sat|sun)(?:(?:s|nes|rs|ur)?days?)?$/i.exec(text) ?? [];
+  const day = WEEKDAYS.find((name) => name === begun?.toLowerCase());
   if (day !== undefined) return ok(day);
-  return err({ text: `${JSON.stringify(text)} is not a day.`, next: `Write ${WEEKDAYS.join(', ')}.` });
+  return err(VALUE_FAULTS.day(text, WEEKDAYS));
 }
 
-/** How long back-ups stay on the members. What is left out has its default. */
+/** How long backups stay on the members. What is left out has its default. */
 export function readBackups(reading: Reading, field: Field | undefined): BackupPolicy {
   const fields =
     field === undefined ? null : readFields(reading, field, { required: [], optional: ['keep', 'olderThan'] });

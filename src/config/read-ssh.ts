@@ -2,12 +2,14 @@
  * How a cluster's members are reached. Owns the section `ssh` and the look at the files it names; a known_hosts file that isn't
  * there yet is a warning only, since `lockstep trust` makes it.
  */
-import type { SshSettings } from '../domain/cluster.ts';
-import { err, ok } from '../domain/result.ts';
+import type { SshSettings } from '../domain/facts/cluster.ts';
+import { err, ok } from '../domain/base/result.ts';
 import { checked } from './checked.ts';
 import type { ConfigFiles } from './files.ts';
 import { findKeyProblem } from './key-file.ts';
 import { expandPath } from './paths.ts';
+import { FILE_FAULTS } from '../words/configuration/files.ts';
+import { VALUE_FAULTS } from '../words/configuration/values.ts';
 import { parseDuration, parseJump } from './values.ts';
 import { report, reportAbsence, warn, type Reading } from './yaml-document.ts';
 import { type Field, type Fields, readBoolean, readFields, readText } from './yaml-fields.ts';
@@ -43,7 +45,7 @@ function parseTimeout(text: string) {
 
 function parseUser(text: string) {
   if (/^[A-Za-z_][A-Za-z0-9_.@\\-]{0,63}\$?$/.test(text)) return ok(text);
-  return err({ text: `${JSON.stringify(text)} is not a user name.`, next: 'Write the login name on the members.' });
+  return err(VALUE_FAULTS.user(text));
 }
 
 function readFlag(reading: Reading, field: Field | undefined): boolean {
@@ -59,19 +61,9 @@ function readLogin(
   const keyField = fields.get('key');
   const agentField = fields.get('agent');
   const agent = readFlag(reading, agentField);
-  if (keyField === undefined && !agent) {
-    const text = 'Neither key nor agent is given.';
-    reportAbsence(
-      reading,
-      section.line,
-      section.where,
-      text,
-      'Add key: with the path of a private key, or agent: true.',
-    );
-  }
+  if (keyField === undefined && !agent) reportAbsence(reading, section.line, section.where, FILE_FAULTS.noLogin());
   if (agentField !== undefined && agent && around.agentSocket === null) {
-    const text = 'No ssh-agent can be reached: SSH_AUTH_SOCK is not set.';
-    report(reading, agentField.line, agentField.where, text, 'Start ssh-agent and add the key, or write key: instead.');
+    report(reading, agentField.line, agentField.where, FILE_FAULTS.noAgent());
   }
   return { keyPath: readKey(reading, keyField, around), agent };
 }
@@ -80,7 +72,7 @@ function readKey(reading: Reading, field: Field | undefined, around: Surrounding
   const path = readPath(reading, field, around);
   if (field === undefined || path === null) return null;
   const problem = findKeyProblem(around.files, path);
-  if (problem !== undefined) report(reading, field.line, field.where, problem.text, problem.next);
+  if (problem !== undefined) report(reading, field.line, field.where, problem);
   return path;
 }
 
@@ -89,12 +81,10 @@ function readKnownHosts(reading: Reading, field: Field | undefined, around: Surr
   if (field === undefined || path === null) return null;
   const facts = around.files.look(path);
   if (facts.kind === 'missing') {
-    const text = `There is no ${path} yet: every member's host key will be refused.`;
-    warn(reading, field.line, field.where, text, 'Run lockstep trust with the name of the cluster.');
+    warn(reading, field.line, field.where, FILE_FAULTS.noKnownHosts(path));
   } else if (facts.kind === 'other' || !facts.readable) {
-    const reason = facts.kind === 'other' ? facts.reason : 'this user may not read it';
-    const next = 'Name a file in the format of known_hosts that this user may read.';
-    report(reading, field.line, field.where, `${path} can't be read (${reason}).`, next);
+    const why = facts.kind === 'other' ? facts.reason : 'not-ours';
+    report(reading, field.line, field.where, FILE_FAULTS.knownHosts(path, why));
   }
   return path;
 }
@@ -104,12 +94,6 @@ function readPath(reading: Reading, field: Field | undefined, around: Surroundin
   if (field === undefined || text === null) return null;
   const path = expandPath(text, around.base, around.home);
   if (path.ok) return path.value;
-  report(
-    reading,
-    field.line,
-    field.where,
-    `The path ${JSON.stringify(text)} ${path.error}.`,
-    'Write an absolute path.',
-  );
+  report(reading, field.line, field.where, VALUE_FAULTS.path(text, path.error));
   return null;
 }

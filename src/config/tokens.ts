@@ -1,9 +1,13 @@
 /** The credentials of the chat platforms: complete or absent, and in keeping with the channels that the clusters name. */
-import type { ClusterConfig } from '../domain/cluster.ts';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { Advice } from '../words/advice.ts';
+import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
+import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
   checkVariable,
   parseDiscordToken,
+  parseHost,
   parsePort,
   parseSigningSecret,
   parseSlackToken,
@@ -15,7 +19,10 @@ import {
 /** Socket Mode needs nothing but an app-level token; HTTP is for those whom Slack can reach. */
 type SlackReceive =
   | { readonly kind: 'socket'; readonly appToken: string }
-  | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number };
+  | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number; readonly host: string };
+
+/** Where the TLS proxy on this machine finds us, and nobody else. */
+export const OWN_HOST = '127.0.0.1';
 
 export interface Tokens {
   /** Null when Slack is not used. */
@@ -34,12 +41,13 @@ export function readTokens(
   const appToken = checkVariable(variables, 'SLACK_APP_TOKEN', parseSlackToken('xapp-'), problems);
   const signingSecret = checkVariable(variables, 'SLACK_SIGNING_SECRET', parseSigningSecret, problems);
   const port = checkVariable(variables, 'SLACK_PORT', parsePort, problems);
+  const host = checkVariable(variables, 'SLACK_HOST', parseHost, problems) ?? OWN_HOST;
   const token = checkVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
   const guildId = checkVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   checkSlack(variables, problems);
   const has = { slack: variables.has('SLACK_BOT_TOKEN'), discord: variables.has('DISCORD_BOT_TOKEN') };
   for (const cluster of clusters) problems.push(...findUnreachable(cluster, has));
-  const receive = receiveOf({ appToken, signingSecret, port });
+  const receive = receiveOf({ appToken, signingSecret, port, host });
   return {
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
@@ -51,10 +59,11 @@ interface SlackValues {
   readonly appToken: string | null;
   readonly signingSecret: string | null;
   readonly port: number | null;
+  readonly host: string;
 }
 
-function receiveOf({ appToken, signingSecret, port }: SlackValues): SlackReceive | null {
-  if (signingSecret !== null && port !== null) return { kind: 'http', signingSecret, port };
+function receiveOf({ appToken, signingSecret, port, host }: SlackValues): SlackReceive | null {
+  if (signingSecret !== null && port !== null) return { kind: 'http', signingSecret, port, host };
   return appToken === null ? null : { kind: 'socket', appToken };
 }
 
@@ -67,31 +76,20 @@ function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
   if (first === undefined) return;
   const isHttp = HTTP.some((name) => variables.has(name));
   const wanted: readonly VariableName[] = ['SLACK_BOT_TOKEN', ...(isHttp ? HTTP : (['SLACK_APP_TOKEN'] as const))];
-  const report = (where: VariableName, text: string, next: string): void => {
+  const report = (where: VariableName, advice: Advice): void => {
     const variable = variables.get(where);
     problems.push({
       severity: 'error',
       file: variable?.file ?? 'environment',
       line: variable?.line ?? null,
       where,
-      text,
-      next,
+      ...advice,
     });
   };
   for (const lacks of wanted.filter((name) => !variables.has(name))) {
-    const how = isHttp ? `Slack over HTTP needs ${wanted.join(', ')}` : 'Slack needs both';
-    const others = set.length === 1 ? first : set.join(', ');
-    report(first, `${first} is set, ${lacks} is not.`, `${how}: add ${lacks}, or remove ${others}.`);
+    report(first, ENVIRONMENT_FAULTS.slackHalf(first, lacks, isHttp ? wanted : null, set));
   }
-  if (isHttp && variables.has('SLACK_APP_TOKEN')) {
-    const text =
-      'Both ways to receive from Slack are set: an app token (Socket Mode) and a signing secret or port (HTTP).';
-    report(
-      'SLACK_APP_TOKEN',
-      text,
-      'Keep SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET and SLACK_PORT for HTTP.',
-    );
-  }
+  if (isHttp && variables.has('SLACK_APP_TOKEN')) report('SLACK_APP_TOKEN', ENVIRONMENT_FAULTS.slackBoth());
 }
 
 function findUnreachable(
@@ -109,7 +107,6 @@ function findUnreachable(
       file: 'environment',
       line: null,
       where: `clusters.${cluster.name}.channels`,
-      text: `Nothing will be posted in channel ${channel ?? ''}: its platform has no token.`,
-      next: `Set ${variable} in .env, or remove the channel.`,
+      ...CLUSTER_FAULTS.noToken(channel ?? '', variable),
     }));
 }

@@ -2,11 +2,15 @@
  * The environment variables that Lockstep knows: tokens, places, log level. Owns their names and forms, for `.env` and for the
  * environment of the process, which has the last word. A value of a token is never part of a problem's text.
  */
-import { err, ok, type Result } from '../domain/result.ts';
+import { isIP } from 'node:net';
+import { err, ok, type Result } from '../domain/base/result.ts';
+import { plainText } from '../domain/base/text-file.ts';
 import { findNearest } from './did-you-mean.ts';
 import type { EnvFile } from './env-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import type { BadValue } from './values.ts';
+import { findOdd, unquoted } from '../domain/base/shown.ts';
+import type { Advice } from '../words/advice.ts';
+import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -15,15 +19,18 @@ export const VARIABLES = [
   'SLACK_APP_TOKEN',
   'SLACK_SIGNING_SECRET',
   'SLACK_PORT',
+  'SLACK_HOST',
   'DISCORD_BOT_TOKEN',
   'DISCORD_GUILD_ID',
   'LOCKSTEP_CONFIG',
   'LOCKSTEP_DATA',
   'LOCKSTEP_LOG_LEVEL',
+  'LOCKSTEP_METRICS_PORT',
+  'LOCKSTEP_METRICS_HOST',
 ] as const;
 export type VariableName = (typeof VARIABLES)[number];
 
-interface Variable {
+export interface Variable {
   readonly value: string;
   /** Where it was set, for problems. */
   readonly file: string;
@@ -41,8 +48,8 @@ export interface EnvSource {
 export function collectVariables(environment: Environment, source: EnvSource): Variables {
   const found = new Map<VariableName, Variable>();
   for (const name of VARIABLES) {
-    const set = environment[name]?.trim() ?? '';
-    const written = source.parsed?.values.get(name)?.trim() ?? '';
+    const set = valueOf(environment[name]);
+    const written = valueOf(source.parsed?.values.get(name));
     if (set !== '') found.set(name, { value: set, file: 'environment', line: null });
     else if (written !== '') {
       found.set(name, { value: written, file: source.file, line: source.parsed?.lines.get(name) ?? null });
@@ -51,20 +58,25 @@ export function collectVariables(environment: Environment, source: EnvSource): V
   return found;
 }
 
+/** Quotation marks are kept by `docker --env-file` and by a word processor; none of our values has any. */
+function valueOf(text: string | undefined): string {
+  return unquoted(plainText(text ?? '').trim());
+}
+
 /** Names in `.env` that look like a slip for one of ours, and any other one that has our prefix. */
-export function findUnknownVariables(source: EnvSource): readonly ConfigProblem[] {
+export function findUnknownVariables(source: EnvSource, others: readonly string[]): readonly ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   for (const [name, line] of source.parsed?.lines ?? []) {
-    if (VARIABLES.some((known) => known === name)) continue;
+    if (VARIABLES.some((known) => known === name) || others.includes(name)) continue;
     const nearest = findNearest(name, VARIABLES);
     if (nearest === undefined && !/^(?:LOCKSTEP|SLACK|DISCORD)_/.test(name)) continue;
-    const next = nearest === undefined ? `Known are ${VARIABLES.join(', ')}.` : `Did you mean ${nearest}?`;
-    problems.push({ severity: 'error', file: source.file, line, where: name, text: 'Unknown variable.', next });
+    const advice = ENVIRONMENT_FAULTS.unknown(VARIABLES, nearest);
+    problems.push({ severity: 'error', file: source.file, line, where: name, ...advice });
   }
   return problems;
 }
 
-type Parse<T> = (value: string) => Result<T, BadValue>;
+type Parse<T> = (value: string) => Result<T, Advice>;
 
 /** The variable through its parser: null when it is not set or, after a report, when it is wrong. */
 export function checkVariable<T>(
@@ -81,51 +93,55 @@ export function checkVariable<T>(
   return null;
 }
 
+/** A comma or a backslash comes along from lists and scripts, and Slack would only say that the token is invalid. */
+const NOT_IN_TOKENS = /[^\w.%+/=-]/u;
+
 /** https://docs.slack.dev/authentication/tokens: bot tokens begin with xoxb-, app-level tokens with xapp-. */
 export function parseSlackToken(prefix: 'xoxb-' | 'xapp-'): Parse<string> {
-  const source = prefix === 'xoxb-' ? '"OAuth & Permissions" (bot token)' : '"Basic Information" (app-level token)';
   return (value) => {
-    if (value.startsWith(prefix) && /^[\x21-\x7e]{15,}$/.test(value)) return ok(value);
-    return err({
-      text: `This is not a token that begins with ${prefix}.`,
-      next: `Copy it from ${source} of your Slack app.`,
-    });
+    const isWhole = value.length >= 15;
+    if (value.startsWith(prefix) && isWhole && !NOT_IN_TOKENS.test(value)) return ok(value);
+    const other = prefix === 'xoxb-' ? 'xapp-' : 'xoxb-';
+    if (value.startsWith(other)) return err(ENVIRONMENT_FAULTS.slackSwapped(prefix, other));
+    if (value.startsWith(prefix) && !isWhole) return err(ENVIRONMENT_FAULTS.slackShort(prefix));
+    return err(ENVIRONMENT_FAULTS.slackToken(prefix, findOdd(value, NOT_IN_TOKENS)));
   };
 }
 
 /** "Basic Information", "App Credentials": 32 hexadecimal digits (https://docs.slack.dev/authentication/verifying-requests-from-slack). */
-export function parseSigningSecret(value: string): Result<string, BadValue> {
+export function parseSigningSecret(value: string): Result<string, Advice> {
   if (/^[0-9a-f]{32}$/i.test(value)) return ok(value);
-  const next = 'Copy it from "Basic Information", "App Credentials" of your Slack app: 32 digits and letters a to f.';
-  return err({ text: 'This is not a signing secret.', next });
+  return err(ENVIRONMENT_FAULTS.signingSecret(findOdd(value)));
 }
 
-export function parsePort(value: string): Result<number, BadValue> {
+export function parsePort(value: string): Result<number, Advice> {
   const port = /^\d{1,5}$/.test(value) ? Number(value) : 0;
   if (port >= 1 && port <= 65_535) return ok(port);
-  return err({
-    text: `${JSON.stringify(value)} is not a port.`,
-    next: 'Write a number from 1 to 65535, such as 3000.',
-  });
+  return err(ENVIRONMENT_FAULTS.port(value));
+}
+
+/** An address of this machine, or a name that leads to one. */
+export function parseHost(value: string): Result<string, Advice> {
+  if (isIP(value) !== 0 || /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/i.test(value)) return ok(value);
+  return err(ENVIRONMENT_FAULTS.listen(value));
 }
 
 /** Three parts between dots; a prefix `Bot ` is the client's business. */
-export function parseDiscordToken(value: string): Result<string, BadValue> {
+export function parseDiscordToken(value: string): Result<string, Advice> {
   if (/^[\w-]{15,}\.[\w-]{4,}\.[\w-]{15,}$/.test(value)) return ok(value);
-  const next = 'Copy it from "Bot", "Reset Token" in the Discord developer portal, without a prefix.';
-  return err({ text: "This is not a bot's token.", next });
+  return err(ENVIRONMENT_FAULTS.discordToken(findOdd(value)));
 }
 
-export function parseSnowflake(value: string): Result<string, BadValue> {
+export function parseSnowflake(value: string): Result<string, Advice> {
   if (/^\d{5,20}$/.test(value)) return ok(value);
-  return err({ text: `${JSON.stringify(value)} is not an id.`, next: 'Copy the id of the server, digits only.' });
+  return err(ENVIRONMENT_FAULTS.server(value));
 }
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type ConfiguredLogLevel = (typeof LEVELS)[number];
 
-export function parseLogLevel(value: string): Result<ConfiguredLogLevel, BadValue> {
+export function parseLogLevel(value: string): Result<ConfiguredLogLevel, Advice> {
   const level = LEVELS.find((known) => known === value.toLowerCase());
   if (level !== undefined) return ok(level);
-  return err({ text: `${JSON.stringify(value)} is not a log level.`, next: `Write one of ${LEVELS.join(', ')}.` });
+  return err(ENVIRONMENT_FAULTS.logLevel(value, LEVELS));
 }

@@ -13,7 +13,11 @@ import {
   visit,
   type YAMLError,
 } from 'yaml';
+import type { Place } from '../domain/base/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
+import { findOdd } from '../domain/base/shown.ts';
+import type { Advice } from '../words/advice.ts';
+import { YAML_FAULTS } from '../words/configuration/yaml.ts';
 
 /** Collects the problems of one file while it is read. */
 export interface Reading {
@@ -32,12 +36,21 @@ export interface YamlDocument {
   readonly brokenFrom: number | null;
 }
 
-export function readYaml(file: string, text: string): YamlDocument {
+/** `foreign`: places with bytes that are no UTF-8. In a comment they do no harm. */
+export function readYaml(file: string, text: string, foreign: readonly Place[] = []): YamlDocument {
   const lines = new LineCounter();
   const reading: Reading = { file, lines, problems: [], absences: [] };
   const document = parse(text, reading);
   if (document === null) return { reading, root: null, brokenFrom: 1 };
-  for (const error of document.errors) reportSyntax(reading, error);
+  const causes = document.errors.length === 0 ? new Map<number, Advice>() : findCauses(text);
+  const seen = new Set<number>();
+  for (const error of document.errors) {
+    const line = lineAt(reading, error.pos[0]);
+    // The first one of a line has the others in its wake.
+    if (!seen.has(line)) reportSyntax(reading, line, error, causes.get(line));
+    seen.add(line);
+  }
+  for (const place of foreign) if (isInValue(reading, document, place)) reportForeign(reading, place);
   refuseUnusedParts(reading, document);
   const brokenFrom = document.errors.map((error) => lineAt(reading, error.pos[0]));
   if (!isMap(document.contents) && brokenFrom.length === 0) reportTop(reading, document.contents === null);
@@ -60,7 +73,7 @@ function parse(text: string, reading: Reading): Document.Parsed | null {
       version: '1.2',
     });
   } catch {
-    report(reading, 1, '', 'This is not YAML that can be read.', 'Start from deploy/clusters.example.yaml.');
+    report(reading, 1, '', YAML_FAULTS.unreadable());
     return null;
   }
 }
@@ -73,50 +86,68 @@ export function lineOf(reading: Reading, node: Node | null, fallback: number): n
   return node?.range == null ? fallback : lineAt(reading, node.range[0]);
 }
 
-export function report(reading: Reading, line: number, where: string, text: string, next: string): void {
-  reading.problems.push({ severity: 'error', file: reading.file, line, where, text, next });
+export function report(reading: Reading, line: number, where: string, advice: Advice): void {
+  reading.problems.push({ severity: 'error', file: reading.file, line, where, ...advice });
 }
 
-export function reportAbsence(reading: Reading, line: number, where: string, text: string, next: string): void {
-  reading.absences.push({ severity: 'error', file: reading.file, line, where, text, next });
+export function reportAbsence(reading: Reading, line: number, where: string, advice: Advice): void {
+  reading.absences.push({ severity: 'error', file: reading.file, line, where, ...advice });
 }
 
-export function warn(reading: Reading, line: number, where: string, text: string, next: string): void {
-  reading.problems.push({ severity: 'warning', file: reading.file, line, where, text, next });
+export function warn(reading: Reading, line: number, where: string, advice: Advice): void {
+  reading.problems.push({ severity: 'warning', file: reading.file, line, where, ...advice });
 }
 
-function reportSyntax(reading: Reading, error: YAMLError): void {
-  const line = lineAt(reading, error.pos[0]);
-  if (error.code === 'TAB_AS_INDENT') {
-    report(reading, line, '', 'A tab stands where YAML wants spaces.', 'Indent this line with two spaces per level.');
-  } else if (error.code === 'MULTIPLE_DOCS') {
-    const next = 'Remove the line --- and keep every cluster under one clusters:.';
-    report(reading, line, '', 'A second document begins here.', next);
-  } else {
-    const detail = error.message.split('\n')[0] ?? '';
-    const next = 'Correct the YAML on this line or just above; a value with special characters goes in quotes.';
-    report(reading, line, '', `YAML can't be read here: ${detail}.`, next);
+function isInValue(reading: Reading, document: Document.Parsed, { line }: Place): boolean {
+  let isFound = false;
+  visit(document, {
+    Scalar(_key, node) {
+      const [from, to] = node.range ?? [0, 0];
+      if (!String(node.value).includes('\ufffd')) return;
+      if (lineAt(reading, from) <= line && line <= lineAt(reading, to)) isFound = true;
+    },
+  });
+  return isFound;
+}
+
+function reportForeign(reading: Reading, { line, column }: Place): void {
+  report(reading, line, '', YAML_FAULTS.foreign(column));
+}
+
+/** What is no YAML because of a character that looks like one of its own. */
+const LOOK_ALIKE = /[\uff00-\uffef\u3001\u3002\u2010-\u201f\u2212\u00ab\u00bb]/;
+
+/** What YAML's own words would not lead to, by line. */
+function findCauses(text: string): ReadonlyMap<number, Advice> {
+  const causes = new Map<number, Advice>();
+  for (const [index, line] of text.split('\n').entries()) {
+    const odd = findOdd(line, LOOK_ALIKE);
+    if (/^\s*```/.test(line)) causes.set(index + 1, YAML_FAULTS.fence());
+    else if (odd !== null) causes.set(index + 1, YAML_FAULTS.lookAlike(odd));
   }
+  return causes;
+}
+
+function reportSyntax(reading: Reading, line: number, error: YAMLError, cause: Advice | undefined): void {
+  report(reading, line, '', cause ?? syntaxFault(error));
+}
+
+function syntaxFault({ code, message }: YAMLError): Advice {
+  if (code === 'TAB_AS_INDENT') return YAML_FAULTS.tab();
+  if (code === 'MULTIPLE_DOCS') return YAML_FAULTS.secondDocument();
+  return YAML_FAULTS.syntax(message.split('\n')[0] ?? '');
 }
 
 function refuseUnusedParts(reading: Reading, document: Document.Parsed): void {
   visit(document, (_key, node) => {
     if (!isNode(node)) return;
     const line = lineOf(reading, node, 1);
-    if (isAlias(node)) {
-      const text = `The alias *${node.source} is not used in this file's format.`;
-      report(reading, line, '', text, 'Write the value out here.');
-    } else if (node.anchor !== undefined) {
-      const text = `The anchor &${node.anchor} is not used in this file's format.`;
-      report(reading, line, '', text, 'Remove it, and write the value out wherever it is wanted.');
-    }
-    if (node.tag !== undefined) {
-      report(reading, line, '', `The tag ${node.tag} is not used in this file's format.`, 'Remove it.');
-    }
+    if (isAlias(node)) report(reading, line, '', YAML_FAULTS.alias(node.source));
+    else if (node.anchor !== undefined) report(reading, line, '', YAML_FAULTS.anchor(node.anchor));
+    if (node.tag !== undefined) report(reading, line, '', YAML_FAULTS.tag(node.tag));
   });
 }
 
 function reportTop(reading: Reading, isEmpty: boolean): void {
-  const text = isEmpty ? 'The file is empty.' : 'The file does not begin with a map.';
-  report(reading, 1, '', text, 'Begin it with clusters: as in deploy/clusters.example.yaml.');
+  report(reading, 1, '', YAML_FAULTS.top(isEmpty));
 }

@@ -2,12 +2,12 @@
  * The `data` of an outgoing message: the contract that other programs rely on (console `--json`). Anything unknown is null,
  * never absent. Integers are counts; `at` and `expiresAt` are ISO-8601 UTC with ms.
  */
-import type { FindingKind, Severity } from './finding.ts';
-import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident.ts';
-import type { RefusalCode, Strategy, StepEffect } from './plan.ts';
-import type { ProblemCode } from './problem.ts';
-import type { RunState, StepState } from './run.ts';
-import type { MemberState, TimelineKind } from './timeline.ts';
+import type { FindingKind, Severity } from './finding/finding.ts';
+import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident/incident.ts';
+import type { RefusalCode, Strategy, StepEffect } from './plan/plan.ts';
+import type { ProblemCode } from './base/problem.ts';
+import type { RunState, StepState } from './run/run.ts';
+import type { MemberState, TimelineKind } from './timeline/timeline.ts';
 
 export type DaemonWord = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
 
@@ -75,6 +75,8 @@ export interface PlanData {
   readonly strategy: Strategy;
   readonly digest: string;
   readonly expiresAt: string | null;
+  /** When it begins; null where that is with its approval. */
+  readonly startsAt: string | null;
   readonly recommended: boolean;
   readonly alternatives: readonly { readonly strategy: Strategy; readonly possible: boolean; readonly why: string }[];
   readonly steps: readonly {
@@ -129,6 +131,8 @@ export interface RunData {
   readonly cluster: string;
   readonly strategy: Strategy;
   readonly state: RunState;
+  /** When it is to begin, or was; null where that is with its approval. */
+  readonly startsAt: string | null;
   readonly steps: readonly { readonly id: string; readonly member: string; readonly state: StepState }[];
   /** Only for `runs <id>`. */
   /** Of `runs <id>`: copies that its steps made. */

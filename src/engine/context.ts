@@ -1,8 +1,8 @@
 /** One run while it is being worked on. Types and small reads alone. */
-import type { ClusterConfig } from '../domain/cluster.ts';
-import type { MemberName, RunId } from '../domain/ids.ts';
-import type { PlanStep } from '../domain/plan.ts';
-import type { Run, StepRecord } from '../domain/run.ts';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { MemberName, RunId } from '../domain/base/ids.ts';
+import type { PlanStep } from '../domain/plan/plan.ts';
+import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { Target } from '../ports/transport.ts';
 import type { RunnerDeps } from './deps.ts';
 import type { Journal } from './journal.ts';

@@ -1,9 +1,12 @@
 /** What the engine is given by the composition root. Types alone. */
-import type { ClusterConfig } from '../domain/cluster.ts';
-import type { ClusterName, MemberName, RunId } from '../domain/ids.ts';
-import type { ClusterObservation } from '../domain/observation.ts';
-import type { PlanStep } from '../domain/plan.ts';
-import type { ReleaseTable } from '../domain/release.ts';
+import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { ClusterName, MemberName, RunId } from '../domain/base/ids.ts';
+import type { ClusterObservation } from '../domain/facts/observation.ts';
+import type { PlanStep } from '../domain/plan/plan.ts';
+import type { ReleaseTable } from '../domain/facts/release.ts';
+import type { Run } from '../domain/run/run.ts';
+import type { CountSays } from '../domain/says/access.ts';
+import type { StepSays } from '../domain/says/step.ts';
 import type { Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
@@ -13,14 +16,13 @@ import type { Markers } from './markers.ts';
 /** What a member's answer to a step means. */
 export interface StepVerdict {
   readonly kind: 'done' | 'failed' | 'unknown';
-  /** One line. */
-  readonly note: string;
+  readonly note: StepSays;
 }
 
 /** What a look at a member says of a step whose outcome was lost. */
 export interface LookVerdict {
   readonly kind: 'done' | 'not-done' | 'unknown';
-  readonly note: string;
+  readonly note: StepSays;
 }
 
 /** The step catalogue as the engine needs it. The texts of steps themselves are in the run: what was approved is what is sent. */
@@ -34,7 +36,9 @@ export interface Catalogue {
 export interface RunnerDeps {
   readonly store: Store;
   readonly transport: Transport;
-  readonly prober: { probe(cluster: ClusterConfig): Promise<ClusterObservation> };
+  readonly prober: {
+    probe(cluster: ClusterConfig, options?: { readonly timeoutMs?: number }): Promise<ClusterObservation>;
+  };
   readonly catalogue: Catalogue;
   readonly markers: Markers;
   readonly releases: ReleaseTable;
@@ -44,8 +48,14 @@ export interface RunnerDeps {
   readonly log: Log;
   readonly codeVersion: string;
   readonly failpoints: Failpoints;
+  /** Why the approvals of that run are not worth enough any more for it to start, in a sentence; null while they are. */
+  readonly whyLapsed: (run: Run) => Promise<CountSays | null>;
   /** Called after each commit that changed what cards show. */
   readonly onChange: () => void;
+  /** Says something in the threads of the run's cards at once, where nothing can be written down. Never throws. */
+  readonly tell: (run: RunId, words: string) => void;
+  /** Nobody works on that run any longer, and not even that could be written: only another process can take it up. */
+  readonly onStranded: (run: RunId) => void;
 }
 
 export interface ResumeRequest {
@@ -56,4 +66,6 @@ export interface ResumeRequest {
   readonly member: MemberName | null;
   /** As described. */
   readonly by: string;
+  /** Set for a person whose word counts only for what the verification asks for again: another one may be open by now. */
+  readonly onlyLight?: true;
 }

@@ -1,111 +1,127 @@
 /**
- * How a run stops: paused for a person, failed before it changed anything, or aborted. Owns the sentence that says why, what is
+ * How a run stops: paused for a person, failed before it changed anything, or aborted. Owns what is told of it: why, what is
  * left, and what can be typed next.
  */
-import { stepTitle, type PlanStep } from '../domain/plan.ts';
-import { takesVerdict, type Run, type StepRecord } from '../domain/run.ts';
-import type { NewTimelineEntry } from '../domain/timeline.ts';
-import { describeHealing, describeHold, removeOwnPatch } from './clean-up.ts';
-import { describeMarkers, giveBack } from './hold.ts';
+import type { PlanStep } from '../domain/plan/plan.ts';
+import { takesVerdict, type Run, type StepRecord } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import type { NewTimelineEntry } from '../domain/timeline/timeline.ts';
+import { changesMember, verbOf } from '../domain/plan/verb.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
+import { stepTitle } from '../words/plans/stages.ts';
+import { leftBy, removeOwnPatch } from './clean-up.ts';
+import { findLost, keptOut } from './hold.ts';
+import { leaveMembers } from './leave.ts';
 import { loadRun, recordOf, type RunContext } from './context.ts';
 
 /** Its own unconsumed patch is removed first: a pause may last, and the file must not act meanwhile. */
 export async function pauseRun(
   context: RunContext,
-  why: string,
+  why: readonly RunSays[],
   entries: readonly NewTimelineEntry[] = [],
 ): Promise<Run> {
   const { journal, id } = context;
-  const left = await leftOf(context);
-  const next = nextOf(await loadRun(context));
-  const explanation = [why, ...left, ...describeMarkers(context), `Next: ${next}`].join(' ');
+  const run = await loadRun(context);
+  const left = await leftOf(context, run);
+  const next = nextOf(run);
+  const explanation = [...why, ...left, ...keptOut(context), next];
   await context.deps.failpoints.hit('before-end');
   const moved = await journal.move({
     from: ['running'],
     to: 'paused',
     explanation,
-    entries: [...entries, journal.entry('run-paused', `${id} is paused. ${explanation}`)],
+    entries: [...entries, journal.entry('run-paused', [{ code: 'stands', run: id, as: 'paused' }, ...explanation])],
   });
-  return moved === null ? loadRun(context) : abortIfAsked(context, moved, [why, ...left]);
+  return moved.hasMoved ? abortIfAsked(context, moved.run, [...why, ...left]) : moved.run;
+}
+
+/** Null while the members are this run's: what happened while they were not is not this run's success. */
+export async function pauseIfLost(context: RunContext, run: Run): Promise<Run | null> {
+  const lost = await findLost(context, run);
+  return lost.length === 0 ? null : pauseRun(context, lost);
 }
 
 /** `done` is offered only where there is something that a person could have seen to be done. */
-function nextOf(run: Run): string {
-  const [retry, done, abort] = [`/lxd resume ${run.id} retry`, `/lxd resume ${run.id} done`, `/lxd abort ${run.id}`];
-  const canBeDone = takesVerdict(run, { verdict: 'done', step: null, member: null });
-  return canBeDone ? `${retry}, ${done}, or ${abort}` : `${retry} or ${abort}`;
+function nextOf(run: Run): RunSays {
+  return { code: 'decide', run: run.id, canBeDone: takesVerdict(run, { verdict: 'done', step: null, member: null }) };
 }
 
 /** Asked for while it was on its way to the pause: a run at rest has nobody else to honour that. */
-async function abortIfAsked(context: RunContext, run: Run, known: readonly string[]): Promise<Run> {
+async function abortIfAsked(context: RunContext, run: Run, known: readonly RunSays[]): Promise<Run> {
   const { journal } = context;
   if (run.abortRequestedBy === null) return run;
-  const markers = await giveBack(context, run);
-  const explanation = [
-    `${run.abortRequestedBy} aborted it; what was done stays done.`,
-    ...known,
-    ...markers,
-    `Next: /lxd status ${run.cluster}`,
-  ].join(' ');
+  const markers = await leaveMembers(context, run);
+  const explanation = [abortedBy(run), ...known, ...markers, lookAt(run)];
   const moved = await journal.move({
     from: ['paused'],
     to: 'aborted',
     explanation,
-    entries: [journal.entry('run-ended', `${run.id} is aborted. ${explanation}`)],
+    entries: [journal.entry('run-ended', [{ code: 'stands', run: run.id, as: 'aborted' }, ...explanation])],
   });
-  return moved ?? run;
+  return moved.run;
 }
 
-/** A step did not succeed: `failed` when nothing was changed on any member, else a pause. */
+/**
+ * A step did not succeed: `failed` when nothing was changed on any member, else a pause. What a person can clear in a moment, as an open
+ * session, is a pause too: the approval goes on counting.
+ */
 export async function stopAtSteps(context: RunContext, steps: readonly PlanStep[]): Promise<Run> {
   const run = await loadRun(context);
   const failing = steps.map((step) => recordOf(run, step)).filter(({ state }) => state !== 'done');
   const why = failing.map((record) => whyOf(run, record));
-  if (failing.some(({ state }) => state === 'unknown') || hasChanged(run)) return pauseRun(context, why.join(' '));
+  const mayClear = steps.some((step) => verbOf(VERBS, step)?.mayClear);
+  if (mayClear || failing.some(({ state }) => state === 'unknown') || hasChanged(run)) {
+    return pauseRun(context, why);
+  }
   const { journal } = context;
-  const left = await giveBack(context, run);
-  const explanation = [...why, 'Nothing was changed.', ...left, `Next: /lxd recover ${run.cluster}`].join(' ');
+  const left = await leaveMembers(context, run);
+  const explanation: readonly RunSays[] = [
+    ...why,
+    { code: 'nothing-changed' },
+    ...left,
+    { code: 'recover', cluster: run.cluster },
+  ];
   const moved = await journal.move({
     from: ['running'],
     to: 'failed',
     explanation,
-    entries: [journal.entry('run-ended', `${run.id} failed. ${explanation}`)],
+    entries: [journal.entry('run-ended', [{ code: 'stands', run: run.id, as: 'failed' }, ...explanation])],
   });
-  return moved ?? loadRun(context);
+  return moved.run;
 }
 
-/** The step in words first; its id is what the table and the commands call it. */
-function whyOf({ plan }: Run, { id, member, state, note }: StepRecord): string {
-  const end = state === 'failed' ? `failed on ${member}` : `on ${member} is ${state}`;
-  return `"${stepTitle(plan, id)}" ${end} (${id}): ${note ?? 'no reason given'}.`;
+function whyOf({ plan }: Run, { id, member, state, note }: StepRecord): RunSays {
+  return { code: 'step-open', id, member, title: stepTitle(plan, id), state, note };
 }
 
-export async function abortRun(context: RunContext): Promise<Run> {
+function abortedBy({ abortRequestedBy: by }: Run): RunSays {
+  return { code: 'aborted', by, when: 'under-way' };
+}
+
+function lookAt({ cluster }: Run): RunSays {
+  return { code: 'look', cluster };
+}
+
+export async function abortRun(context: RunContext, run: Run): Promise<Run> {
   const { journal, id } = context;
-  const run = await loadRun(context);
-  const left = [...(await leftOf(context)), ...(await giveBack(context, run))];
-  const explanation = [
-    `${run.abortRequestedBy ?? 'Somebody'} aborted it; what was done stays done.`,
-    ...left,
-    `Next: /lxd status ${run.cluster}`,
-  ].join(' ');
+  const left = [...(await leftOf(context, run)), ...(await leaveMembers(context, run))];
+  const explanation = [abortedBy(run), ...left, lookAt(run)];
   const moved = await journal.move({
     from: ['running'],
     to: 'aborted',
     explanation,
-    entries: [journal.entry('run-ended', `${id} is aborted. ${explanation}`)],
+    entries: [journal.entry('run-ended', [{ code: 'stands', run: id, as: 'aborted' }, ...explanation])],
   });
-  return moved ?? loadRun(context);
+  return moved.run;
 }
 
-async function leftOf(context: RunContext): Promise<readonly string[]> {
-  const run = await loadRun(context);
-  return [...(await removeOwnPatch(context, run)), ...describeHold(run), ...describeHealing(run)];
+async function leftOf(context: RunContext, run: Run): Promise<readonly RunSays[]> {
+  return [...(await removeOwnPatch(context, run)), ...leftBy(run)];
 }
 
-/** Whether a step that changes a member was ever sent. A back-up changes nothing that anybody would miss. */
+/** Whether a step that changes a member was ever sent. */
 function hasChanged(run: Run): boolean {
   return run.plan.stages
     .flatMap(({ steps }) => steps)
-    .some((step) => step.effect !== 'read' && step.call.kind !== 'back-up' && recordOf(run, step).attempts > 0);
+    .some((step) => changesMember(VERBS, step) && recordOf(run, step).attempts > 0);
 }

@@ -2,8 +2,10 @@
  * The verification at the end: probe, judge, wait, until all is as planned, or something is lost for good, or the time is over.
  * Success is never assumed from steps that went well.
  */
-import type { Plan } from '../domain/plan.ts';
-import type { Run } from '../domain/run.ts';
+import { vouchedFor } from '../domain/run/persons-word.ts';
+import type { Plan } from '../domain/plan/plan.ts';
+import type { Run } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
 import {
   beginHistory,
   foldHistory,
@@ -12,12 +14,18 @@ import {
   type Unmet,
   type VerifyHistory,
 } from '../domain/verify/index.ts';
-import { describeStarted } from '../domain/verify/started.ts';
+import { startedSince } from '../domain/verify/started.ts';
+import { isSideRemark } from '../domain/watch/sight.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
 import type { Undone } from '../ports/store.ts';
+import { nextOf, titleOf } from '../words/findings/index.ts';
+import { followUpWords } from '../words/plans/index.ts';
+import { mitigatedWords } from '../words/runs/end.ts';
 import { loadRun, type RunContext } from './context.ts';
-import { describeHold } from './clean-up.ts';
+import { holdLeftBy } from './clean-up.ts';
+import { foundIn } from './found.ts';
 import { runAfterVerify, stepsAfterVerify } from './after-verify.ts';
-import { abortRun, pauseRun, stopAtSteps } from './end.ts';
+import { abortRun, pauseIfLost, pauseRun, stopAtSteps } from './end.ts';
 import { createJournal } from './journal.ts';
 import { giveBack, hasOutlived, hold, VERIFY_NEED_MS } from './hold.ts';
 import { lookAgain, type Seen } from './look-again.ts';
@@ -32,28 +40,31 @@ const PROBE_READY_MS = 500;
 const READY_LIMIT_MS = 60_000;
 const SHOWN_UNMET = 5;
 
-export async function finish(context: RunContext): Promise<Run> {
+export async function finish(context: RunContext, run: Run): Promise<Run> {
   const { deps, draining } = context;
   await deps.failpoints.hit('before-verify');
-  const run = await loadRun(context);
   const start = await findStart(deps.store, run);
   const plan = { ...run.plan, baseline: start.baseline };
   const begun = deps.clock.nowMs();
   let history = beginHistory(start);
   for (;;) {
-    if (draining.aborted) return loadRun(context);
-    if ((await loadRun(context)).abortRequestedBy !== null) return abortRun(context);
+    const now = await loadRun(context);
+    if (draining.aborted) return now;
+    if (now.abortRequestedBy !== null) return abortRun(context, now);
     const seen = await lookAgain(context);
     history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
-    const due = stepsAfterVerify(context, await loadRun(context));
-    const { met, unmet } = judgeEnd({ plan, ...seen, history, settingsAreBack: due.length === 0 });
+    const due = stepsAfterVerify(context, now);
+    const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
     if (met && due.length === 0)
-      return succeed(context, run, { known: besides(plan, seen), isInStep: isInStep(seen.diagnosis) });
+      return (
+        (await pauseIfLost(context, now)) ??
+        succeed(context, now, { known: besides(plan, seen), diagnosis: seen.diagnosis })
+      );
     if (met) {
       const { refused } = await hold(context, run, VERIFY_NEED_MS);
-      if (refused.length > 0) return pauseRun(context, refused.join(' '));
+      if (refused.length > 0) return pauseRun(context, refused);
       // Verified so far; what is put back now is asked for by the next look.
-      if (await runAfterVerify(context, due)) continue;
+      if (await runAfterVerify(context, now, due)) continue;
       if (draining.aborted || (await loadRun(context)).abortRequestedBy !== null || hasOutlived(context)) continue;
       return stopAtSteps(context, due);
     }
@@ -70,46 +81,67 @@ function isOver({ deps }: RunContext, history: VerifyHistory, begun: number, { o
 }
 
 /** What is good to know and no part of the verdict. */
-function besides({ baseline, healingS }: Plan, { observation }: Seen): string {
-  const healing = healingS === undefined ? '' : `cluster.healing_threshold is ${healingS} s again.`;
-  return [healing, describeStarted(baseline, observation)].filter((words) => words !== '').join(' ');
+function besides(plan: Plan, { observation, diagnosis }: Seen): readonly RunSays[] {
+  const started = startedSince(plan.baseline, observation);
+  return [
+    ...(plan.healingS === undefined ? [] : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
+    ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
+    ...stillOpen(plan, diagnosis),
+  ];
+}
+
+/** A run can end as planned and leave the cluster out of step, as `sql-live` does on different binaries: then another one is due. */
+function stillOpen({ givenUp }: Plan, { findings }: Seen['diagnosis']): readonly RunSays[] {
+  const open = findings.find(({ kind, severity }) => severity !== 'info' && !isSideRemark(kind));
+  if (open === undefined || givenUp !== undefined) return [];
+  return [{ code: 'not-in-step', title: titleOf(open), next: nextOf(open, '/lxd ') }];
 }
 
 interface Ended {
-  /** What else is known of the cluster, for the sentence at the end. */
-  readonly known: string;
-  readonly isInStep: boolean;
+  /** What else is known of the cluster. */
+  readonly known: readonly RunSays[];
+  readonly diagnosis: Seen['diagnosis'];
 }
 
-async function succeed(context: RunContext, run: Run, { known, isInStep: isMended }: Ended): Promise<Run> {
+/** `accepted` where a person's word stands for a step: the end is as planned, and not all that was to lead there was seen. */
+async function succeed(context: RunContext, run: Run, { known, diagnosis }: Ended): Promise<Run> {
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
-  const count = run.plan.baseline.targets.length;
-  const kept = describeHold(await loadRun(context));
-  const judged =
-    count === 0
-      ? 'The patch file is gone from every member; nothing else was changed.'
-      : `${endWords(run, context.cluster.members.length)}; ${heartbeatWords(run)}, and nothing of this run is left${kept.length === 0 ? '' : ' but its hold'}.${afterwards(run)}`;
-  const text = [judged, known, ...kept].filter((words) => words !== '').join(' ');
-  // A member that was given up is sent nothing; the next run on all members removes what is due.
-  if (run.plan.givenUp === undefined) await pruneBackups(context);
+  const kept = holdLeftBy(run);
+  const vouched = vouchedFor(VERBS, run);
+  const state = vouched.length === 0 ? 'succeeded' : 'accepted';
+  const says = [...verifiedEnd(context, run, kept.length > 0), ...known, ...kept];
+  // A member that was given up is sent nothing; the next run on all members removes what is due. Nor does an older backup go for one
+  // that nobody saw.
+  if (run.plan.givenUp === undefined && state === 'succeeded') await pruneBackups(context);
   const left = await giveBack(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
   const moved = await journal.move({
     from: ['running'],
-    to: 'succeeded',
+    to: state,
+    explanation: vouched.length === 0 ? null : [...vouched, foundIn(diagnosis.findings)],
     // The harm is over; whether the matter is closed is for a person, or for the watch, to say.
-    mitigates: isMended ? `${id} succeeded, and the cluster is in step.` : null,
+    mitigates: isInStep(diagnosis) ? mitigatedWords(id, state) : null,
     undoes: undone === null ? null : undoneBy(context, undone),
     entries: [
-      ...left.map((words) => journal.entry('note', words)),
-      journal.entry('verified', text),
-      journal.entry('run-ended', `${id} succeeded after ${seconds} s. ${text}`),
+      ...left.map((one) => journal.entry('note', one)),
+      journal.entry('verified', says),
+      journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...says, ...vouched]),
     ],
   });
   if (undone !== null) await createJournal(deps, undone).publish();
-  return moved ?? loadRun(context);
+  return moved.run;
+}
+
+/** Not an end without what is left to a person. */
+function verifiedEnd({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunSays[] {
+  const ready = plan.baseline.targets.length;
+  if (ready === 0) return [{ code: 'only-file-gone' }];
+  const { givenUp } = plan;
+  const without = givenUp?.member ?? null;
+  const says: RunSays = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
+  return givenUp === undefined ? [says] : [says, { code: 'text', text: followUpWords(givenUp) }];
 }
 
 /** Nothing is left that keeps a member from serving; warnings may be. */
@@ -119,36 +151,21 @@ function isInStep({ findings }: Seen['diagnosis']): boolean {
 
 /** What becomes of the run that this one undid. */
 function undoneBy({ deps, id }: RunContext, undone: Run): Undone {
-  const explanation = `${id} undid it.`;
-  const text = `${undone.id} is rolled back: ${explanation}`;
-  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', text)] };
-}
-
-/** A run that corrects some rows leaves the others' question open. */
-function endWords({ plan }: Run, all: number): string {
-  const count = plan.baseline.targets.length;
-  if (plan.givenUp !== undefined)
-    return `${count} of ${all} members are ready and in step without ${plan.givenUp.member}`;
-  return count === all
-    ? `All ${count} members are ready and in step`
-    : `${count} of ${all} members are ready with the rows that they should have`;
-}
-
-function heartbeatWords({ plan }: Run): string {
-  return plan.givenUp === undefined ? 'every heartbeat has advanced since' : 'their heartbeats have advanced since';
-}
-
-/** Not an end without what is left to a person. */
-function afterwards({ plan }: Run): string {
-  return plan.givenUp === undefined ? '' : ` ${plan.givenUp.followUp}`;
+  const explanation: readonly RunSays[] = [{ code: 'undone', by: id }];
+  const says: readonly RunSays[] = [{ code: 'stands', run: undone.id, as: 'rolled-back' }, ...explanation];
+  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', says)] };
 }
 
 async function giveUp(context: RunContext, unmet: readonly Unmet[]): Promise<Run> {
   // Beside what is lost for good, what only had no time yet would read like more trouble.
   const lasting = unmet.filter((one) => one.lasting);
   const named = lasting.length > 0 ? lasting : unmet;
-  const shown = named.slice(0, SHOWN_UNMET).map(({ text }) => text);
-  const more = named.length > shown.length ? [`And ${named.length - shown.length} more.`] : [];
-  const why = ['Every step was done, and the end is not what was planned.', ...shown, ...more].join(' ');
+  const shown = named.slice(0, SHOWN_UNMET);
+  const more = named.length - shown.length;
+  const why: readonly RunSays[] = [
+    { code: 'end-missed' },
+    ...shown.map((one): RunSays => ({ code: 'unmet', unmet: one })),
+    ...(more > 0 ? [{ code: 'more', count: more } as const] : []),
+  ];
   return pauseRun(context, why, [context.journal.entry('verify-failed', why)]);
 }

@@ -1,12 +1,15 @@
 /**
  * What one run leaves in the store: changes of its state, entries of the timeline, and the milestones in the thread of its cards.
- * Owns the wording's frame and the publishing; decides nothing about the run.
+ * Owns the publishing; decides nothing about the run.
  */
-import type { MemberName } from '../domain/ids.ts';
-import { statesBefore } from '../domain/run-machine.ts';
-import type { Run, RunState } from '../domain/run.ts';
-import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline.ts';
+import type { MemberName } from '../domain/base/ids.ts';
+import type { Sighting } from '../domain/run/sighting.ts';
+import { statesBefore } from '../domain/run/run-machine.ts';
+import type { Run, RunState } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
 import type { Undone } from '../ports/store.ts';
+import { runWords } from '../words/runs/run.ts';
 import type { RunnerDeps } from './deps.ts';
 
 const ACTOR = 'lockstep';
@@ -26,12 +29,14 @@ interface EntryDetails {
   readonly member?: MemberName;
   readonly evidence?: string | null;
   readonly actor?: string;
+  /** What the step saw of its member. */
+  readonly sighting?: Sighting | null;
 }
 
 interface Move {
   readonly to: RunState;
   readonly from?: readonly RunState[];
-  readonly explanation?: string | null;
+  readonly explanation?: readonly RunSays[] | null;
   readonly countResume?: boolean;
   /** Why the run's incident is mitigated by it. */
   readonly mitigates?: string | null;
@@ -40,10 +45,17 @@ interface Move {
   readonly entries: readonly NewTimelineEntry[];
 }
 
+interface Moved {
+  /** False when the run was in none of the states that the change starts from. */
+  readonly hasMoved: boolean;
+  /** As it is now. */
+  readonly run: Run;
+}
+
 export interface Journal {
-  entry(kind: TimelineKind, text: string, details?: EntryDetails): NewTimelineEntry;
-  /** The run after the change; null when it was in none of the states that the change starts from. */
-  move(move: Move): Promise<Run | null>;
+  /** Its text is made now: an entry is read as it was written. */
+  entry(kind: TimelineKind, says: RunSays | readonly RunSays[], details?: EntryDetails): NewTimelineEntry;
+  move(move: Move): Promise<Moved>;
   /** Entries that belong to no change of the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
   /** Milestones that have no card yet get one, and the outbox is woken. Safe to repeat. */
@@ -55,8 +67,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
   let published = 0;
 
   async function publish(): Promise<void> {
-    const entries = await store.listTimeline({ run: run.id });
-    for (const entry of entries) {
+    for (const entry of await store.listTimeline({ run: run.id, after: published })) {
       if (entry.sequence <= published) continue;
       published = entry.sequence;
       if (isMilestone(entry)) await addCards(deps, run, entry);
@@ -65,17 +76,22 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
   }
 
   return {
-    entry: (kind, text, details = {}) => ({
-      happenedAt: clock.nowMs(),
-      kind,
-      cluster: run.cluster,
-      run: run.id,
-      incident: run.incident,
-      member: details.member ?? null,
-      actor: details.actor ?? ACTOR,
-      text,
-      evidence: details.evidence ?? null,
-    }),
+    entry: (kind, said, { sighting = null, ...details } = {}) => {
+      const says = 'code' in said ? [said] : said;
+      return {
+        happenedAt: sighting?.at ?? clock.nowMs(),
+        kind,
+        cluster: run.cluster,
+        run: run.id,
+        incident: run.incident,
+        member: details.member ?? null,
+        actor: details.actor ?? ACTOR,
+        text: runWords(says),
+        evidence: details.evidence ?? null,
+        ...(sighting === null ? {} : { state: sighting.state, since: sighting.since }),
+        says,
+      };
+    },
     async move({
       to,
       from = statesBefore(to),
@@ -92,7 +108,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
         ...(undoes === null ? {} : { undoes }),
       });
       await publish();
-      return changed.ok ? changed.value : null;
+      return { hasMoved: changed.ok, run: changed.ok ? changed.value : changed.error };
     },
     async note(entries) {
       await store.appendTimeline(entries, clock.nowMs());
@@ -104,6 +120,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
 
 function isMilestone(entry: TimelineEntry): boolean {
   if (entry.actor !== ACTOR && entry.kind !== 'run-resumed') return false;
+  if (entry.says?.some(({ code }) => code === 'starts-soon')) return true;
   return MILESTONES.has(entry.kind) || (entry.kind === 'step-done' && entry.member === null);
 }
 

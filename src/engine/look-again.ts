@@ -1,9 +1,15 @@
 /** A fresh probe with its diagnosis, and planning over it: the engine's view of the cluster at this moment. */
 import { diagnose, type Diagnosis } from '../domain/diagnose/index.ts';
-import type { ClusterObservation } from '../domain/observation.ts';
+import type { ClusterObservation } from '../domain/facts/observation.ts';
 import type { PlanInput } from '../domain/planner/index.ts';
-import type { Run } from '../domain/run.ts';
+import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './context.ts';
+
+/**
+ * Per member. The first look of a process measures every installed binary: on a host with sixteen busy processes on two cores that
+ * took 37 s. Whoever is about to change a cluster, or to judge its end, waits for that.
+ */
+export const PATIENCE_MS = 120_000;
 
 export interface Seen {
   readonly observation: ClusterObservation;
@@ -11,7 +17,7 @@ export interface Seen {
 }
 
 export async function lookAgain({ deps, cluster }: RunContext): Promise<Seen> {
-  const observation = await deps.prober.probe(cluster);
+  const observation = await deps.prober.probe(cluster, { timeoutMs: PATIENCE_MS });
   return { observation, diagnosis: diagnose(observation, deps.releases) };
 }
 
@@ -23,6 +29,7 @@ export function planInputOf({ deps, cluster }: RunContext, run: Run, seen: Seen)
     releases: deps.releases,
     strategy: run.strategy,
     to: run.plan.to ?? null,
+    channel: run.plan.upgrade?.channel ?? null,
     undo: run.plan.undoes ?? null,
     instances: run.plan.instancesPolicy,
     confirmStop: run.plan.instancesStopped,

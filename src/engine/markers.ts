@@ -4,11 +4,22 @@
  * that is gone for good locks nobody out for a day. A member that can't be reached is no conflict by itself, since another installation
  * needs every member too; one that says that somebody else has it is.
  */
-import type { ClusterConfig, Member } from '../domain/cluster.ts';
-import { deadlineWords, MARKER_PATH } from '../domain/diagnose/held.ts';
-import type { MemberName, RunId } from '../domain/ids.ts';
-import { DROP_MARKER, dropMarkerText, LONGEST_MARKER_S, TAKE_MARKER, takeMarkerText } from '../lxd/catalogue/marker.ts';
-import { PRUNE_BACKUPS, pruneBackupsText } from '../lxd/catalogue/prune.ts';
+import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
+import type { MemberName, RunId } from '../domain/base/ids.ts';
+import type { Plan } from '../domain/plan/plan.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import type { HolderTraces, TakenOver, TraceCode } from '../domain/plan/take-over.ts';
+import {
+  DROP_MARKER,
+  dropMarkerText,
+  guardText,
+  LONGEST_MARKER_S,
+  READ_TRACES,
+  readTracesText,
+  TAKE_MARKER,
+  takeMarkerText,
+} from '../lxd/texts/marker.ts';
+import { PRUNE_BACKUPS, pruneBackupsText } from '../lxd/texts/prune.ts';
 import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
 import type { Clock, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
@@ -24,30 +35,40 @@ interface Claim {
   readonly needMs: number;
   /** Whether that run of this installation is known to have ended, so that what it left gives way. */
   readonly isOver: (run: string) => Promise<RunId | null>;
+  /** Other installations' runs that a person decided to take over from. */
+  readonly outranks?: readonly TakenOver[];
+  /** Left beside the marker, for whoever may have to take over from this run. */
+  readonly plan?: Pick<Plan, 'strategy' | 'healingS'>;
 }
 
 interface Held {
   readonly kind: 'held';
   /** The earliest deadline, ms on Lockstep's clock. */
   readonly until: number;
-  /** Markers that were taken over from somebody whose deadline had passed. */
+  /** Where there was none of this run: at its begin everywhere, later nowhere unless somebody took it away. */
+  readonly placed: readonly MemberName[];
+  /** Markers that were taken over from somebody whose deadline had passed, or who was outranked. */
   readonly takenOver: readonly MemberName[];
-  /** Sentences about members that did not answer. */
-  readonly silent: readonly string[];
+  /** Members that did not answer. */
+  readonly silent: readonly MemberName[];
 }
 
 interface Refused {
   readonly kind: 'refused';
-  /** Sentences that name the other installation, its run and its deadline, and what to do. */
-  readonly reasons: readonly string[];
+  /** The other installation, its run and its deadline, or what else keeps the marker out. */
+  readonly reasons: readonly RunSays[];
 }
 
 export interface Markers {
   take(claim: Claim): Promise<Held | Refused>;
-  /** Removes the back-ups of those runs; the members on which that is not known to have happened. */
+  /** What goes before the text of a step that changes that member: nothing of it runs unless the member is still the run's. */
+  guard(member: MemberName, run: RunId, kind: string): string;
+  /** What members that are held tell of it; one that does not answer tells nothing. */
+  traces(cluster: ClusterConfig): Promise<readonly HolderTraces[]>;
+  /** Removes the backups of those runs; the members on which that is not known to have happened. */
   prune(cluster: ClusterConfig, members: readonly MemberName[], runs: readonly RunId[]): Promise<readonly MemberName[]>;
-  /** Sentences about what could not be taken away. */
-  drop(cluster: ClusterConfig, members: readonly MemberName[], run: RunId): Promise<readonly string[]>;
+  /** The members on which it could not be taken away. */
+  drop(cluster: ClusterConfig, members: readonly MemberName[], run: RunId): Promise<readonly MemberName[]>;
 }
 
 export interface MarkersParts {
@@ -64,8 +85,8 @@ const PAUSE_MS = 1_000;
 
 type Answer =
   | { readonly kind: 'held'; readonly member: MemberName; readonly until: number; readonly how: string }
-  | { readonly kind: 'other'; readonly member: MemberName; readonly reason: string; readonly ended: RunId | null }
-  | { readonly kind: 'silent'; readonly member: MemberName; readonly reason: string };
+  | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunSays; readonly ended: RunId | null }
+  | { readonly kind: 'silent'; readonly member: MemberName };
 
 export function createMarkers(parts: MarkersParts): Markers {
   const { transport, clock, timers, installation } = parts;
@@ -85,11 +106,12 @@ export function createMarkers(parts: MarkersParts): Markers {
 
   async function takeOn(claim: Claim, member: Member, replaces: RunId | null): Promise<Answer> {
     const lifeS = Math.min(LONGEST_MARKER_S, Math.max(LEAST_LIFE_S, Math.ceil((2 * claim.needMs) / 1000)));
-    const { run, by } = claim;
-    const text = takeMarkerText({ installation, run, by, lifeS, replaces });
+    const { run, by, outranks = [], plan } = claim;
+    const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
+    const text = takeMarkerText({ installation, run, by, lifeS, replaces, outranks, ...planned });
     const said = await send(claim.cluster, member, TAKE_MARKER, text);
     const { name } = member;
-    if (said?.kind !== 'said') return { kind: 'silent', member: name, reason: `${name} did not answer.` };
+    if (said?.kind !== 'said') return { kind: 'silent', member: name };
     const { values } = said;
     const leftMs = (Number(values['until']) - Number(values['now'])) * 1000;
     const until = clock.nowMs() + leftMs;
@@ -97,11 +119,12 @@ export function createMarkers(parts: MarkersParts): Markers {
     if (said.status === 'foreign' && values['reason'] === 'held') {
       const isOurs = values['installation'] === installation;
       const ended = isOurs && replaces === null ? await claim.isOver(values['run'] ?? '') : null;
-      return { kind: 'other', member: name, reason: otherText(name, values, until), ended };
+      return { kind: 'other', member: name, reason: holderOf(name, values, until), ended };
     }
-    if (said.status === 'foreign') return { kind: 'other', member: name, reason: unreadableText(name), ended: null };
+    if (said.status === 'foreign')
+      return { kind: 'other', member: name, reason: { code: 'no-marker', member: name }, ended: null };
     const why = values['reason'] ?? said.status;
-    return { kind: 'other', member: name, reason: failedText(name, why), ended: null };
+    return { kind: 'other', member: name, reason: { code: 'not-marked', member: name, why }, ended: null };
   }
 
   async function takeOrReplace(claim: Claim, member: Member): Promise<Answer> {
@@ -133,21 +156,28 @@ export function createMarkers(parts: MarkersParts): Markers {
       const others = answers.filter((one) => one.kind === 'other');
       if (others.length > 0) return { kind: 'refused', reasons: others.map(({ reason }) => reason) };
       const held = answers.filter((one) => one.kind === 'held');
-      const silent = answers.filter((one) => one.kind === 'silent').map(({ reason }) => reason);
+      const silent = answers.filter((one) => one.kind === 'silent').map(({ member }) => member);
       return {
         kind: 'held',
         until: Math.min(...held.map(({ until }) => until), Number.MAX_SAFE_INTEGER),
-        takenOver: held.filter(({ how }) => how === 'taken-over').map(({ member }) => member),
+        placed: held.filter(({ how }) => how !== 'renewed').map(({ member }) => member),
+        takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
         silent,
       };
     },
-    async drop(cluster, members, run) {
-      const names = await sendToAll(cluster, members, DROP_MARKER, dropMarkerText({ installation, run }));
-      if (names.length === 0) return [];
-      return [
-        `The marker of ${run} could not be taken away on ${names.join(', ')}; it holds nobody up after its deadline.`,
-      ];
+    guard: (_member, run, kind) => guardText({ installation, run }, kind),
+    async traces(cluster) {
+      const told = await Promise.all(
+        cluster.members.map(async (member) => {
+          const said = await send(cluster, member, READ_TRACES, readTracesText());
+          return said?.kind === 'said' && said.status === 'done'
+            ? [tracesOf(member.name, said.values, clock.nowMs())]
+            : [];
+        }),
+      );
+      return told.flat();
     },
+    drop: (cluster, members, run) => sendToAll(cluster, members, DROP_MARKER, dropMarkerText({ installation, run })),
   };
 }
 
@@ -155,19 +185,27 @@ function chosen({ members }: ClusterConfig, names: readonly MemberName[]): reado
   return members.filter(({ name }) => names.includes(name));
 }
 
+const PATCHES: Readonly<Record<string, TraceCode>> = { unread: 'patch-unread', taken: 'patch-taken' };
+
+function tracesOf(member: MemberName, values: Readonly<Record<string, string>>, now: number): HolderTraces {
+  const { since, planned = 'unknown', healing, backup, patch = '', hold } = values;
+  const agoMs = (Number(values['now']) - Number(since)) * 1000;
+  const file = PATCHES[patch];
+  return {
+    member,
+    since: Number.isFinite(agoMs) ? now - agoMs : null,
+    planned: planned === 'unknown' ? null : planned,
+    healingS: Number.isFinite(Number(healing)) ? Number(healing) : null,
+    found: [
+      ...(backup === 'yes' ? (['backup'] as const) : []),
+      ...(file === undefined ? [] : [file]),
+      ...(hold === 'yes' ? (['hold'] as const) : []),
+    ],
+  };
+}
+
 /** Values are one word each, checked by the text that said them and clipped by the parser. */
-function otherText(member: MemberName, values: Readonly<Record<string, string>>, until: number): string {
-  const at = Number.isFinite(until) ? deadlineWords(until) : 'an unknown time';
-  return (
-    `${member} is held by the Lockstep installation ${values['installation'] ?? '?'} for its run ${values['run'] ?? '?'} ` +
-    `(asked for by ${values['by'] ?? '?'}) until ${at}. Finish or abort that run there, or wait until then.`
-  );
-}
-
-function unreadableText(member: MemberName): string {
-  return `On ${member} something lies in the marker's place that is no marker. Find out who put it there, then: sudo rm ${MARKER_PATH}`;
-}
-
-function failedText(member: MemberName, why: string): string {
-  return `The marker of this run could not be placed on ${member} (${why}).`;
+function holderOf(member: MemberName, values: Readonly<Record<string, string>>, until: number): RunSays {
+  const { installation = null, run = null, by = null } = values;
+  return { code: 'held-by', member, installation, run, by, until: Number.isFinite(until) ? until : null };
 }

@@ -3,17 +3,21 @@
  * one edit. Durable, since it keeps nothing that the store doesn't; a slow or broken chat never holds up a run, nor another chat.
  * Owns when the next round is; what one delivery does is in `deliver.ts`.
  */
-import type { Platform } from '../domain/person.ts';
+import { AsyncResource } from 'node:async_hooks';
+import type { Platform } from '../domain/policy/person.ts';
 import type { Card } from '../ports/store.ts';
-import { createDeliverer, type Deliverer, type OutboxDeps } from './deliver.ts';
+import { createDeliverer, type Deliverer, type Due, type OutboxDeps } from './deliver.ts';
 
 export type { OutboxDeps } from './deliver.ts';
 
 export interface Outbox {
   /** Something may be due. Never waits and never throws. */
   kick(): void;
-  /** Resolves when nothing is behind that this process has a chat for. */
-  idle(): Promise<void>;
+  /**
+   * Resolves when nothing is behind that this process has a chat for, but for what waits until a person has mended something. With a
+   * platform, when that is so there.
+   */
+  idle(platform?: Platform): Promise<void>;
   /** Finishes the deliveries that are under way and begins no other. */
   stop(): Promise<void>;
 }
@@ -21,21 +25,24 @@ export interface Outbox {
 const MIN_EDIT_MS = 2_000;
 /** Longest time between two rounds while something is behind, in ms. */
 const ROUND_MS = 2_000;
+/** The same while all of it waits for a person. */
+const STUCK_ROUND_MS = 30_000;
 const STORE_PAUSE_MS = 5_000;
 
 /** One lane per platform: a delivery that hangs on one holds up nothing on another. */
 export function createOutbox(deps: OutboxDeps): Outbox {
   const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS);
-  const lanes = [...deps.chats.keys()].map((platform) => createLane(deps, deliverer, platform));
+  const lanes = new Map([...deps.chats.keys()].map((platform) => [platform, createLane(deps, deliverer, platform)]));
   return {
     kick() {
-      for (const lane of lanes) lane.kick();
+      for (const lane of lanes.values()) lane.kick();
     },
-    async idle() {
-      await Promise.all(lanes.map((lane) => lane.idle()));
+    async idle(platform) {
+      if (platform === undefined) await Promise.all([...lanes.values()].map((lane) => lane.idle()));
+      else await lanes.get(platform)?.idle();
     },
     async stop() {
-      await Promise.all(lanes.map((lane) => lane.stop()));
+      await Promise.all([...lanes.values()].map((lane) => lane.stop()));
     },
   };
 }
@@ -45,16 +52,25 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
   let isKicked = false;
   let wake = new AbortController();
   let running: Promise<void> | null = null;
+  let idlers: (() => void)[] = [];
+
+  function tellIdlers(): void {
+    for (const tell of idlers.splice(0)) tell();
+  }
 
   function kick(): void {
     isKicked = true;
     wake.abort();
     if (stopping.signal.aborted || running !== null) return;
-    running = rounds().finally(() => {
+    running = startRounds().finally(() => {
       running = null;
       if (isKicked && !stopping.signal.aborted) kick();
+      else tellIdlers();
     });
   }
+
+  /** A card belongs to no command, also when one made it: no adapter may take it for the answer to that one. */
+  const startRounds = AsyncResource.bind(() => rounds());
 
   async function rounds(): Promise<void> {
     while (!stopping.signal.aborted) {
@@ -71,8 +87,10 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
     try {
       const behind = await findBehind(deps, platform);
       if (behind.length === 0) return isKicked ? 0 : null;
-      const wait = await deliverAll(deliverer, behind, stopping.signal);
-      return isKicked ? 0 : wait;
+      const left = await deliverAll(deliverer, behind, stopping.signal);
+      if (isKicked) return 0;
+      if (left.isStuck) tellIdlers();
+      return left.inMs;
     } catch (cause) {
       if (stopping.signal.aborted) return null;
       deps.log.error('the outbox could not use the store', {}, cause);
@@ -82,9 +100,12 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
 
   return {
     kick,
-    async idle() {
-      kick();
-      for (let work = running; work !== null; work = running) await work;
+    idle() {
+      if (stopping.signal.aborted) return running ?? Promise.resolve();
+      return new Promise((resolve) => {
+        idlers.push(resolve);
+        kick();
+      });
     },
     async stop() {
       stopping.abort();
@@ -100,11 +121,16 @@ async function findBehind({ store }: OutboxDeps, platform: Platform): Promise<re
   return behind.filter(({ address }) => address.platform === platform);
 }
 
-/** In their order: a parent is there before its children. Returns the wait for what is left. */
-async function deliverAll(deliverer: Deliverer, behind: readonly Card[], stopping: AbortSignal): Promise<number> {
-  let wait = ROUND_MS;
+/** In their order: a parent is there before its children. Returns the wait for what is left, and whether all of it is stuck. */
+async function deliverAll(deliverer: Deliverer, behind: readonly Card[], stopping: AbortSignal): Promise<Due> {
+  const stuck = new Set<string>();
+  let inMs = Number.MAX_SAFE_INTEGER;
   for (const card of behind) {
-    if (!stopping.aborted) wait = Math.min(wait, await deliverer.deliver(card, behind));
+    if (stopping.aborted) break;
+    const due = await deliverer.deliver(card, behind, stuck);
+    if (due.isStuck) stuck.add(card.id);
+    inMs = Math.min(inMs, due.inMs);
   }
-  return wait;
+  const isStuck = stuck.size === behind.length;
+  return { inMs: Math.min(inMs, isStuck ? STUCK_ROUND_MS : ROUND_MS), isStuck };
 }

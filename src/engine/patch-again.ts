@@ -2,7 +2,7 @@
  * "File gone and rows unchanged" is not done: LXD removes the file inside a transaction that it may still roll back. Then the
  * patch is written again, at most three times; the decision rests on a fresh probe, never on the waiting alone.
  */
-import type { Run } from '../domain/run.ts';
+import type { Run } from '../domain/run/run.ts';
 import { stepsOf } from './clean-up.ts';
 import { keyOf, recordOf, type RunContext } from './context.ts';
 import { lookAgain } from './look-again.ts';
@@ -16,9 +16,7 @@ export async function preparePatchAgain(context: RunContext, run: Run): Promise<
   if (!wasWritten || writing.some((step) => recordOf(run, step).attempts >= MOST_WRITES)) return false;
   if (!(await isGoneWithoutEffect(context, run))) return false;
   const { journal } = context;
-  await journal.note([
-    journal.entry('note', 'The patch file is gone and the rows are unchanged: LXD rolled it back. Writing it again.'),
-  ]);
+  await journal.note([journal.entry('note', { code: 'patch-again' })]);
   const again = [...writing, ...stepsOf(run, 'await-patch-consumed'), ...stepsOf(run, 'await-ready')];
   for (const step of again) if (recordOf(run, step).attempts > 0) context.again.add(keyOf(step));
   return true;

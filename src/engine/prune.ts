@@ -1,11 +1,11 @@
 /**
- * After a run whose end was verified: back-ups of earlier runs that the cluster's policy lets go. The store says which runs are this
+ * After a run whose end was verified: backups of earlier runs that the cluster's policy lets go. The store says which runs are this
  * installation's and ended; the newest stay, and so do the young. What can't be removed is said and tried again after the next run.
  */
-import type { BackupPolicy } from '../domain/cluster.ts';
-import type { RunId } from '../domain/ids.ts';
-import { isEnded, type Run } from '../domain/run.ts';
-import { MOST_PRUNED } from '../lxd/catalogue/prune.ts';
+import type { BackupPolicy } from '../domain/facts/cluster.ts';
+import type { RunId } from '../domain/base/ids.ts';
+import { isEnded, type Run } from '../domain/run/run.ts';
+import { MOST_PRUNED } from '../lxd/texts/prune.ts';
 import type { RunContext } from './context.ts';
 
 const MOST_LOOKED_AT = 500;
@@ -35,11 +35,7 @@ export async function pruneBackups(context: RunContext): Promise<void> {
   if (due.length === 0) return;
   const members = cluster.members.map(({ name }) => name);
   const left = await deps.markers.prune(cluster, members, due);
-  const text =
-    left.length === 0
-      ? `Removed the back-ups of ended runs from every member: ${due.join(', ')}.`
-      : `Back-ups of ended runs (${due.join(', ')}) could not be removed on ${left.join(', ')}; the next run tries again.`;
-  await journal.note([journal.entry('note', text)]);
+  await journal.note([journal.entry('note', { code: 'pruned', runs: due, left })]);
   if (left.length > 0) return;
   for (const run of due) await deps.store.setMeta(prunedKey(run), String(deps.clock.nowMs()));
 }

@@ -1,17 +1,24 @@
 /**
  * A person's verdict on a paused run. `done`: they looked, and the step counts as done. `retry`: it is sent again. Without an open
- * step `retry` goes on, and once every step is done `done` takes the end as it is. Commits the verdict before the run goes on.
+ * step `retry` goes on, and once every step is done `done` accepts the end as it is. Commits the verdict before the run goes on.
  */
-import type { PlanStep } from '../domain/plan.ts';
-import { openSteps, takesVerdict, type Run } from '../domain/run.ts';
+import { stepsMeant, vouchedFor, weighs } from '../domain/run/persons-word.ts';
+import type { PlanStep } from '../domain/plan/plan.ts';
+import { takesVerdict, type Run } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
 import { keyOf, loadRun, recordOf, type RunContext } from './context.ts';
-import { giveBack } from './hold.ts';
+import { leftBy } from './clean-up.ts';
+import { foundIn } from './found.ts';
+import { leaveMembers } from './leave.ts';
+import { lookAgain } from './look-again.ts';
 import { preparePatchAgain } from './patch-again.ts';
 import type { ResumeRequest } from './deps.ts';
 
 export async function applyVerdict(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = await loadRun(context);
   if (run.state !== 'paused' || !takesVerdict(run, request)) return run;
+  if (request.onlyLight === true && weighs(VERBS, run, request)) return run;
   const open = chosenSteps(run, request);
   if (open.length === 0 && request.verdict === 'done') return acceptEnd(context, run, request);
   // First what the person said: a process that ends right after goes on from it, and sends nothing that they called done.
@@ -20,16 +27,13 @@ export async function applyVerdict(context: RunContext, request: ResumeRequest):
   if (resumed.state !== 'running') return resumed;
   if (request.verdict === 'retry') for (const step of open) context.again.add(keyOf(step));
   // A pause removed our own file: if LXD had not taken it, waiting for its effect would be in vain.
-  if (request.verdict === 'retry') await preparePatchAgain(context, await loadRun(context));
-  return loadRun(context);
+  if (request.verdict === 'retry') await preparePatchAgain(context, resumed);
+  return resumed;
 }
 
-function chosenSteps(run: Run, { step, member }: ResumeRequest): readonly PlanStep[] {
-  const open = openSteps(run);
-  return run.plan.stages
-    .flatMap(({ steps }) => steps)
-    .filter((one) => (step === null || one.id === step) && (member === null || one.member === member))
-    .filter((one) => open.includes(recordOf(run, one)));
+function chosenSteps(run: Run, request: ResumeRequest): readonly PlanStep[] {
+  const meant = stepsMeant(run, request);
+  return run.plan.stages.flatMap(({ steps }) => steps).filter((one) => meant.includes(recordOf(run, one)));
 }
 
 async function enter(
@@ -38,17 +42,16 @@ async function enter(
   { verdict, by }: ResumeRequest,
   open: readonly PlanStep[],
 ): Promise<Run> {
-  const about = open.length === 0 ? 'the verification' : open.map(keyOf).join(', ');
+  const steps = open.map(({ id: step, member }) => ({ id: step, member }));
   const moved = await journal.move({
     from: ['paused'],
     to: 'running',
-    entries: [journal.entry('run-resumed', `${by} resumed ${id}: ${verdict} for ${about}.`, { actor: by })],
+    entries: [journal.entry('run-resumed', { code: 'resumed', run: id, by, verdict, steps }, { actor: by })],
   });
-  return moved ?? run;
+  return moved.hasMoved ? moved.run : run;
 }
 
 async function takeAsDone({ deps, journal, id }: RunContext, step: PlanStep, by: string): Promise<void> {
-  const note = `taken as done by ${by}`;
   await deps.store.recordOutcome({
     run: id,
     step: step.id,
@@ -56,22 +59,36 @@ async function takeAsDone({ deps, journal, id }: RunContext, step: PlanStep, by:
     state: 'done',
     at: deps.clock.nowMs(),
     exitCode: null,
-    note,
+    note: { code: 'word', by },
     output: null,
-    entries: [journal.entry('step-done', `${step.id} on ${step.member}: ${note}.`, { member: step.member, actor: by })],
+    takenBy: by,
+    entries: [
+      journal.entry(
+        'step-done',
+        { code: 'step-vouched', id: step.id, member: step.member, by },
+        { member: step.member, actor: by },
+      ),
+    ],
   });
 }
 
+/** No success: what the cluster is like is read once more and said, since nobody looks at it for this run any longer. */
 async function acceptEnd(context: RunContext, run: Run, { by }: ResumeRequest): Promise<Run> {
   const { journal, id } = context;
-  const left = await giveBack(context, run);
-  const explanation =
-    `${by} took the end as it is, although the verification did not succeed. ${left.join(' ')}`.trim();
+  const { diagnosis } = await lookAgain(context);
+  const left = await leaveMembers(context, run);
+  const explanation: readonly RunSays[] = [
+    { code: 'end-accepted', by },
+    foundIn(diagnosis.findings),
+    ...vouchedFor(VERBS, run),
+    ...leftBy(run),
+    ...left,
+  ];
   const moved = await journal.move({
     from: ['paused'],
-    to: 'succeeded',
+    to: 'accepted',
     explanation,
-    entries: [journal.entry('run-ended', `${id} counts as succeeded. ${explanation}`)],
+    entries: [journal.entry('run-ended', [{ code: 'stands', run: id, as: 'accepted' }, ...explanation])],
   });
-  return moved ?? run;
+  return moved.hasMoved ? moved.run : run;
 }

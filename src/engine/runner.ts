@@ -2,31 +2,38 @@
  * The runs of this process: starts approved ones, takes up those that a crash left, resumes paused ones on a person's verdict, and
  * drains. One worker per run; the store decides which of two starters wins. Rejects only when the store is broken.
  */
-import type { RunId } from '../domain/ids.ts';
-import { checkChangeWindow } from '../domain/policy.ts';
-import { isEnded, type Run } from '../domain/run.ts';
+import type { RunId } from '../domain/base/ids.ts';
+import { isEnded, type Run } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import { storeBackWords, storeStuckWords } from '../words/runs/store.ts';
+import { awaitStart, isAhead } from './appointment.ts';
 import { begin } from './begin.ts';
 import { loadRun, type RunContext } from './context.ts';
 import type { ResumeRequest, RunnerDeps } from './deps.ts';
-import { pauseRun } from './end.ts';
-import { giveBack } from './hold.ts';
+import { leaveMembers } from './leave.ts';
+import { settleWithoutWorker } from './lost-worker.ts';
+import { patientStore } from './patient-store.ts';
 import { createJournal } from './journal.ts';
 import { applyVerdict } from './resume.ts';
+import { takeUpApproved, takeUpRunning, type TakeUp } from './take-up.ts';
 import { work } from './work.ts';
 
-/** Automatic resumes after a crash; the next one waits for a person. */
-const MOST_RESUMES = 3;
+const LEAST_PATIENCE_MS = 300_000;
 
 export interface Runner {
   /**
-   * Takes an approved run and works on it; resolves when it ended or paused. A second call joins the first. A running one on which
+   * Takes an approved run and works on it; resolves when it ended or paused, and at once where it is to begin later: then this process
+   * begins it at that moment. A second call joins the first. A running one on which
    * nobody works here is ended when an abort was asked for, and otherwise left to the next process.
    */
   start(run: RunId): Promise<Run>;
   /** A person's verdict on a paused run; resolves with the run as it goes on, while the work continues (see `settled`). */
   resume(request: ResumeRequest): Promise<Run>;
-  /** At the start of a process: takes up every run that was approved or running; resolves when each ended or paused. */
-  reconcile(): Promise<readonly Run[]>;
+  /**
+   * At the start of a process: takes up every run that was approved or running; resolves when each ended or paused. `doubt` says why the
+   * store may be an earlier copy of itself: then nothing goes on by itself.
+   */
+  reconcile(doubt?: RunSays | null): Promise<readonly Run[]>;
   /** Takes the markers of a run away that ended while nobody worked on it. */
   release(run: RunId): Promise<Run>;
   /** The run once nobody works on it here; null when it doesn't exist. */
@@ -41,15 +48,33 @@ export function createRunner(deps: RunnerDeps): Runner {
   const active = new Map<RunId, Promise<Run>>();
   /** Runs to which a verdict is being applied. */
   const resuming = new Set<RunId>();
+  /** Runs that wait for their moment here. */
+  const appointed = new Set<RunId>();
   const draining = new AbortController();
 
   /** At most one worker per run. */
   function occupy(run: RunId, task: () => Promise<Run>): Promise<Run> {
     const known = active.get(run);
     if (known !== undefined) return known;
-    const working = task().finally(() => active.delete(run));
+    const working = supervised(run, task).finally(() => active.delete(run));
     active.set(run, working);
     return working;
+  }
+
+  async function supervised(id: RunId, task: () => Promise<Run>): Promise<Run> {
+    try {
+      return await task();
+    } catch (cause) {
+      if (draining.signal.aborted) throw cause;
+      deps.log.error('a run lost its worker', { run: id }, cause);
+      try {
+        const context = await contextOf(id);
+        return 'state' in context ? context : await settleWithoutWorker(context, cause);
+      } catch {
+        deps.onStranded(id);
+        throw cause;
+      }
+    }
   }
 
   /** The worker that paused it may have a last word to write: then it is waited for, and only then. */
@@ -66,24 +91,44 @@ export function createRunner(deps: RunnerDeps): Runner {
     const run = await requireRun(deps, id);
     const cluster = deps.findCluster(run.cluster);
     if (cluster === undefined) return leaveUnconfigured(deps, run);
+    const hold = { until: 0 };
+    const patient = { ...deps, store: patientStoreOf(deps, id, { draining: draining.signal, hold }) };
     return {
-      deps,
+      deps: patient,
       cluster,
       id,
-      journal: createJournal(deps, run),
+      journal: createJournal(patient, run),
       draining: draining.signal,
       again: new Set(),
-      hold: { until: 0 },
+      hold,
     };
   }
 
   async function startOne(id: RunId): Promise<Run> {
     const context = await contextOf(id);
     if ('state' in context) return context;
-    const { isOurs, run } = await begin(context);
+    const found = await loadRun(context);
+    if (found.state === 'approved' && found.abortRequestedBy === null && isAhead(found, deps.clock.nowMs())) {
+      appoint(context);
+      return found;
+    }
+    const { isOurs, run } = await begin(context, found);
     // Its worker was lost with a broken store, and a person wants it to end: nobody else here would honour that.
     const isAbandoned = run.state === 'running' && run.abortRequestedBy !== null;
     return isOurs || isAbandoned ? work(context) : run;
+  }
+
+  /** Nobody waits for the end of a run that begins in some days: it is no work of this process until then. */
+  function appoint(context: RunContext): void {
+    const { id } = context;
+    if (appointed.has(id)) return;
+    appointed.add(id);
+    awaitStart(context)
+      .finally(() => appointed.delete(id))
+      .then((hasCome) => (hasCome ? occupy(id, () => startOne(id)) : undefined))
+      .catch((cause: unknown) => {
+        if (!draining.signal.aborted) deps.log.error('a run did not start at its time', { run: id }, cause);
+      });
   }
 
   async function releaseOne(id: RunId): Promise<Run> {
@@ -91,17 +136,17 @@ export function createRunner(deps: RunnerDeps): Runner {
     if ('state' in context) return context;
     const run = await loadRun(context);
     if (!isEnded(run.state)) return run;
-    const left = await giveBack(context, run);
-    if (left.length > 0) await context.journal.note(left.map((text) => context.journal.entry('note', text)));
+    const left = await leaveMembers(context, run);
+    if (left.length > 0) await context.journal.note(left.map((says) => context.journal.entry('note', says)));
     return run;
   }
 
-  async function takeUp(found: Run): Promise<Run> {
+  async function takeUp(found: Run, how: TakeUp): Promise<Run> {
     const context = await contextOf(found.id);
     if ('state' in context) return context;
     await context.journal.publish();
-    if (found.state === 'approved') return takeUpApproved(context, found, () => startOne(found.id));
-    return takeUpRunning(context, found);
+    if (found.state === 'approved') return takeUpApproved(context, found, how, () => startOne(found.id));
+    return takeUpRunning(context, found, how);
   }
 
   return {
@@ -123,9 +168,9 @@ export function createRunner(deps: RunnerDeps): Runner {
       });
       return applying;
     },
-    async reconcile() {
+    async reconcile(doubt = null) {
       const found = await deps.store.listRuns({ states: ['approved', 'running'] });
-      return Promise.all(found.map((run) => occupy(run.id, () => takeUp(run))));
+      return Promise.all(found.map((run) => occupy(run.id, () => takeUp(run, { doubt }))));
     },
     release: (id) => occupy(id, () => releaseOne(id)),
     async settled(run) {
@@ -142,60 +187,36 @@ export function createRunner(deps: RunnerDeps): Runner {
   };
 }
 
-/** An approval counts for now: past its time or outside the window it has to be asked for again; the rest is asked at every start. */
-async function takeUpApproved(context: RunContext, run: Run, go: () => Promise<Run>): Promise<Run> {
-  const { deps, journal, cluster } = context;
-  const now = deps.clock.nowMs();
-  const reason = whyNotAnyMore(context, run, now);
-  if (reason === null) return go();
-  const explanation = `${reason} Nothing was changed. Draft it again: /lxd recover ${cluster.name}`;
-  const isLate = now >= run.expiresAt;
-  const moved = await journal.move({
-    from: ['approved'],
-    to: isLate ? 'expired' : 'stale',
-    explanation,
-    entries: [
-      journal.entry(isLate ? 'expired' : 'run-stale', `${run.id} was approved and never started. ${explanation}`),
-    ],
+/** For as long as the members' markers keep others out; where there are none yet, for a few minutes. */
+function patientStoreOf(
+  { store, clock, timers, tell }: RunnerDeps,
+  id: RunId,
+  { draining, hold }: Pick<RunContext, 'draining' | 'hold'>,
+): RunnerDeps['store'] {
+  const begun = clock.nowMs();
+  return patientStore(store, {
+    clock,
+    timers,
+    draining,
+    until: () => Math.max(hold.until, begun + LEAST_PATIENCE_MS),
+    onTrouble: ({ problem }, since) => tell(id, storeStuckWords(id, since, problem)),
+    onOver: (since) => tell(id, storeBackWords(id, secondsSince(clock, since))),
   });
-  return moved ?? loadRun(context);
 }
 
-function whyNotAnyMore({ cluster }: RunContext, run: Run, now: number): string | null {
-  if (now >= run.expiresAt) return 'Its approval has expired while Lockstep was down.';
-  return checkChangeWindow(cluster, now)?.text ?? null;
-}
-
-async function takeUpRunning(context: RunContext, run: Run): Promise<Run> {
-  const { deps, journal } = context;
-  if (run.codeVersion !== deps.codeVersion) {
-    return pauseRun(context, `It was begun by version ${run.codeVersion} of Lockstep; this is ${deps.codeVersion}.`);
-  }
-  if (run.resumes >= MOST_RESUMES) {
-    return pauseRun(
-      context,
-      `Lockstep stopped ${run.resumes} times in the middle of it and does not take it up by itself again.`,
-    );
-  }
-  const open = run.steps.filter(({ state }) => state === 'started' || state === 'unknown').length;
-  const text = `${run.id} was under way when Lockstep stopped: ${open} steps without a known outcome are looked at first.`;
-  const moved = await journal.move({
-    from: ['running'],
-    to: 'running',
-    countResume: true,
-    entries: [journal.entry('run-resumed', text)],
-  });
-  return moved === null ? loadRun(context) : work(context);
+function secondsSince(clock: RunnerDeps['clock'], since: number): number {
+  return Math.round((clock.nowMs() - since) / 1000);
 }
 
 async function leaveUnconfigured(deps: RunnerDeps, run: Run): Promise<Run> {
   const journal = createJournal(deps, run);
-  const explanation = `Cluster ${run.cluster} is not configured any more.`;
-  const entries = [journal.entry(run.state === 'approved' ? 'run-stale' : 'run-paused', `${run.id}: ${explanation}`)];
+  const explanation: readonly RunSays[] = [{ code: 'not-configured', cluster: run.cluster }];
+  const kind = run.state === 'approved' ? 'run-stale' : 'run-paused';
+  const entries = [journal.entry(kind, [{ code: 'about', run: run.id }, ...explanation])];
   if (run.state === 'approved')
-    return (await journal.move({ from: ['approved'], to: 'stale', explanation, entries })) ?? run;
+    return (await journal.move({ from: ['approved'], to: 'stale', explanation, entries })).run;
   if (run.state === 'running')
-    return (await journal.move({ from: ['running'], to: 'paused', explanation, entries })) ?? run;
+    return (await journal.move({ from: ['running'], to: 'paused', explanation, entries })).run;
   return run;
 }
 

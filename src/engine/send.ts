@@ -1,10 +1,13 @@
 /**
- * One text to one member, and what became of it in the words of a step. Owns the reading of transport outcomes: only an exit code
+ * One text to one member, and what became of it in the terms of a step. Owns the reading of transport outcomes: only an exit code
  * says what happened; a lost or overdue answer says nothing; a refused connection says that nothing was sent.
  */
-import { assertNever } from '../domain/assert-never.ts';
+import { assertNever } from '../domain/base/assert-never.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
-import type { PlanStep } from '../domain/plan.ts';
+import { verbOf } from '../domain/plan/verb.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
+import type { PlanStep } from '../domain/plan/plan.ts';
+import type { StepSays } from '../domain/says/step.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import { execLimitMs, findTarget, type RunContext } from './context.ts';
 import type { LookVerdict } from './deps.ts';
@@ -12,33 +15,39 @@ import type { LookVerdict } from './deps.ts';
 /** A recorded output is at most this long. */
 const TAIL_CHARS = 2_000;
 const LOOK_TIMEOUT_MS = 30_000;
-const SUDO_REFUSED = 'sudo refuses the login user';
+const SUDO_REFUSED: StepSays = { code: 'sudo-refused' };
 
 export interface Sent {
   /** `not-sent`: certainly nothing ran. `retriable` with it: the member may come back in a moment. */
   readonly kind: 'done' | 'failed' | 'unknown' | 'not-sent';
   readonly retriable: boolean;
-  readonly note: string;
+  readonly note: StepSays;
   readonly exitCode: number | null;
   readonly output: string | null;
 }
 
 export async function sendStep(context: RunContext, step: PlanStep, text: string): Promise<Sent> {
-  const outcome = await exec(context, step, { text, timeoutMs: execLimitMs(context, step) });
+  const request = { text: `${guardOf(context, step)}${text}`, timeoutMs: execLimitMs(context, step) };
+  const outcome = await exec(context, step, request);
   return readOutcome(context, step, outcome);
+}
+
+function guardOf({ deps, id }: RunContext, step: PlanStep): string {
+  const { member, effect, call } = step;
+  return effect === 'read' || verbOf(VERBS, step)?.goesWhereHeld ? '' : deps.markers.guard(member, id, call.kind);
 }
 
 export async function sendLook(context: RunContext, step: PlanStep): Promise<LookVerdict> {
   const text = context.deps.catalogue.lookText(step);
   const outcome = await exec(context, step, { text, timeoutMs: LOOK_TIMEOUT_MS });
-  if (outcome.kind !== 'exited') return { kind: 'unknown', note: describeOutcome(outcome) };
+  if (outcome.kind !== 'exited') return { kind: 'unknown', note: saysOf(outcome) };
   if (wasRefusedBySudo(outcome)) return { kind: 'unknown', note: SUDO_REFUSED };
   return context.deps.catalogue.readLook(step, outcome.stdout, outcome.code);
 }
 
 async function exec(context: RunContext, step: PlanStep, request: ExecRequest): Promise<ExecOutcome> {
   const target = findTarget(context, step.member);
-  if (target === undefined) return { kind: 'unreachable', reason: 'not configured any more' };
+  if (target === undefined) return { kind: 'unreachable', reason: 'not-configured' };
   return context.deps.transport.exec(target, request);
 }
 
@@ -55,21 +64,21 @@ function readOutcome(context: RunContext, step: PlanStep, outcome: ExecOutcome):
       return {
         kind: 'unknown',
         retriable: false,
-        note: describeOutcome(outcome),
+        note: saysOf(outcome),
         exitCode: null,
         output: tailOf(outcome),
       };
     case 'unreachable':
     case 'auth-failed':
     case 'host-key-refused':
-      return notSent(describeOutcome(outcome), { retriable: outcome.kind === 'unreachable' });
+      return notSent(saysOf(outcome), { retriable: outcome.kind === 'unreachable' });
     default:
       return assertNever(outcome);
   }
 }
 
-function notSent(why: string, { retriable }: { readonly retriable: boolean }): Sent {
-  return { kind: 'not-sent', retriable, note: `${why}; nothing was sent`, exitCode: null, output: null };
+function notSent(why: StepSays, { retriable }: { readonly retriable: boolean }): Sent {
+  return { kind: 'not-sent', retriable, note: { code: 'not-sent', why }, exitCode: null, output: null };
 }
 
 /** No text calls sudo itself, and one that came to its end says so on standard output: then it is sudo that spoke, and nothing ran. */
@@ -77,22 +86,22 @@ function wasRefusedBySudo(outcome: Extract<ExecOutcome, { kind: 'exited' }>): bo
   return outcome.code !== 0 && outcome.stdout.length === 0 && isSudoRefusal(textOfBytes(outcome.stderr));
 }
 
-function describeOutcome(outcome: ExecOutcome): string {
+function saysOf(outcome: ExecOutcome): StepSays {
   switch (outcome.kind) {
     case 'exited':
-      return `exit code ${outcome.code}`;
+      return { code: 'exit', exit: outcome.code };
     case 'signalled':
-      return `the command was ended by ${outcome.signal}`;
+      return { code: 'signal', signal: outcome.signal };
     case 'timed-out':
-      return 'no answer in time';
+      return { code: 'no-answer' };
     case 'lost':
-      return 'the connection was lost';
+      return { code: 'connection-lost' };
     case 'unreachable':
-      return 'no connection';
+      return { code: 'unreachable' };
     case 'auth-failed':
-      return 'SSH refused the login';
+      return { code: 'login-refused' };
     case 'host-key-refused':
-      return `the host key is ${outcome.reason}`;
+      return { code: 'host-key', reason: outcome.reason };
     default:
       return assertNever(outcome);
   }

@@ -2,8 +2,8 @@
  * What was true on the members when the run started: instances and processes that must live on, heartbeats that must advance.
  * Kept in the store, since the end may be judged by another process than the one that began.
  */
-import type { Baseline } from '../domain/plan.ts';
-import type { Run } from '../domain/run.ts';
+import type { Baseline } from '../domain/plan/plan.ts';
+import type { Run } from '../domain/run/run.ts';
 import type { StartRecord } from '../domain/verify/index.ts';
 import type { Store } from '../ports/store.ts';
 

@@ -1,16 +1,17 @@
 /**
  * The commands that the texts for a member call, with the package that each comes from on Debian and Ubuntu. The probe asks which of
  * them are missing; a test reads them out of the texts. `snap`, `lxd` and `lxc` are not here: the snap itself is looked at elsewhere.
+ * Nor are `unsquashfs`, which comes with snapd, and `systemd-run`, which comes with `systemctl`.
  */
 export interface MemberCommand {
   readonly name: string;
   readonly package: string;
-  /** What goes on without it, poorer; null for what is needed. */
-  readonly without: string | null;
+  /** False where things go on without it, poorer. */
+  readonly isNeeded: boolean;
 }
 
 const needed = (from: string, names: string): readonly MemberCommand[] =>
-  names.split(' ').map((name) => ({ name, package: from, without: null }));
+  names.split(' ').map((name) => ({ name, package: from, isNeeded: true }));
 
 export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...needed(
@@ -22,6 +23,6 @@ export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...needed('systemd', 'journalctl systemctl'),
   ...needed('tar', 'tar'),
   ...needed('util-linux', 'flock'),
-  { name: 'curl', package: 'curl', without: 'LXD is asked through its command line, which is slower' },
-  { name: 'sqlite3', package: 'sqlite3', without: 'the tables of a member whose LXD does not answer can’t be read' },
+  { name: 'curl', package: 'curl', isNeeded: false },
+  { name: 'sqlite3', package: 'sqlite3', isNeeded: false },
 ];

@@ -12,6 +12,15 @@ const RUN = `run offer ${String(OFFER_S)} snap refresh --list &
 wait
 `;
 
+const CHANNELS = `run channels ${String(OFFER_S)} snap info lxd &
+wait
+`;
+
+/** The same for what each channel has. */
+export function compileChannels(nonce: string): string {
+  return [PROLOGUE, nonceLine(nonce), OPENING, BEGIN, CHANNELS, FRAME].join('');
+}
+
 /** `nonce` is unique per question. Throws on one that is none: that is a bug of the caller. */
 export function compileOffer(nonce: string): string {
   return [PROLOGUE, nonceLine(nonce), OPENING, BEGIN, RUN, FRAME].join('');

@@ -11,6 +11,8 @@ import { FILES_SCRIPT } from './script/files.ts';
 import { BEGIN, FRAME, nonceLine, OPENING } from './script/frame.ts';
 import { OWN_PROCESSES } from './script/processes.ts';
 import { PROLOGUE } from './script/prologue.ts';
+import { SNAPD_SCRIPT } from './script/snapd.ts';
+import { STAGED_SCRIPT } from './script/staged.ts';
 
 export interface ProbeScriptOptions {
   /** Unique per probe; comes back in the answer's first and last line. `[A-Za-z0-9_-]{1,64}`. */
@@ -22,13 +24,19 @@ export interface ProbeScriptOptions {
 const BINARY_KEY_PATTERN = /^(?:[0-9x]{1,16}|running):\d{1,15}:\d{1,15}:\d{1,20}$/;
 const MOST_KEYS = 64;
 
-const RUN = `run snap 4 snap list lxd &
-run changes 4 snap changes lxd &
+/** Seconds for a question to snapd. Each takes 2 to 3 s on a host whose cores are busy with a crash loop; without the answer nothing is planned. */
+const SNAPD_S = 10;
+
+const RUN = `run snap ${String(SNAPD_S)} snap list lxd &
+run changes ${String(SNAPD_S)} snap changes lxd &
+run hold ${String(SNAPD_S)} snap get system refresh.hold &
+snapd_api &
 run host 2 uname -nm &
 daemon &
 files &
 processes &
 logs &
+staged &
 binaries &
 wait
 `;
@@ -46,7 +54,9 @@ export function compileProbe(options: ProbeScriptOptions): string {
     DAEMON_SCRIPT,
     DISK_SCRIPT,
     FILES_SCRIPT,
+    STAGED_SCRIPT,
     BINARY_SCRIPT,
+    SNAPD_SCRIPT,
     BEGIN,
     RUN,
     FRAME,

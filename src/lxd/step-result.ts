@@ -2,17 +2,20 @@
  * What a step's text or look said. Owns reading the result line and the exit codes together: they must agree, else the outcome
  * is unknown. Values are a member's words, so they are clipped and stay hostile.
  */
-import { EXIT_CODES } from './catalogue/text.ts';
+import { EXIT_CODES } from './texts/build.ts';
 import { clipText, decodeText } from './parse/bytes.ts';
 
 export type StepStatus = keyof typeof EXIT_CODES;
 export type Verdict = 'done' | 'not-done' | 'cannot-tell';
 
+/** Exit codes of a text that its time limit ended. */
+const CUT_OFF: readonly number[] = [124, 125, 137];
+
 export type StepResult =
   /** The text ran to its end and said so. `done` and `already` are success. */
   | { readonly kind: 'said'; readonly status: StepStatus; readonly values: Readonly<Record<string, string>> }
   /** No result line, or one that does not fit the exit code: cut off by its time limit, or not our text's answer. */
-  | { readonly kind: 'unknown'; readonly text: string };
+  | { readonly kind: 'unknown'; readonly isCutOff: boolean };
 
 const LINE = /^lockstep-result ([a-z-]{1,40}) status=([a-z-]{1,20})((?: [a-z0-9-]{1,40}=\S{0,200}){0,20})$/;
 
@@ -44,8 +47,7 @@ export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: numb
   if (line !== undefined && line.kind === kind && isStatus(line.status) && EXIT_CODES[line.status] === exitCode) {
     return { kind: 'said', status: line.status, values: line.values };
   }
-  const cut = exitCode === 124 || exitCode === 137 ? 'cut off by its time limit' : `exit code ${String(exitCode)}`;
-  return { kind: 'unknown', text: cut };
+  return { kind: 'unknown', isCutOff: CUT_OFF.includes(exitCode) };
 }
 
 /** What a look said. Anything but a clear word is `cannot-tell`. */

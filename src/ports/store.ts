@@ -3,14 +3,16 @@
  * the timeline entries that belong to them. Whatever changes a run also raises the revision of its cards, which is the outbox.
  * Throws only when the store itself is broken (disk full, corrupt): that is a `StoreError`.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/ids.ts';
-import type { Because } from '../domain/lead-up.ts';
-import type { IncidentChange } from '../domain/incident-machine.ts';
-import type { Incident, IncidentState, Moment, NewIncident } from '../domain/incident.ts';
-import type { Problem } from '../domain/problem.ts';
-import type { Result } from '../domain/result.ts';
-import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run.ts';
-import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/base/ids.ts';
+import type { Because } from '../domain/incident/lead-up.ts';
+import type { IncidentChange } from '../domain/incident/incident-machine.ts';
+import type { Incident, IncidentState, Moment, NewIncident } from '../domain/incident/incident.ts';
+import type { Problem } from '../domain/base/problem.ts';
+import type { Result } from '../domain/base/result.ts';
+import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import type { StepSays } from '../domain/says/step.ts';
+import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { Address } from './chat.ts';
 
 /** The store itself is broken: disk full, corrupt, not writable. What was asked for was not committed, as far as can be known. */
@@ -27,6 +29,11 @@ export class StoreError extends Error {
 /** No room for a write: what is there can still be read. */
 export function isFull(error: unknown): error is StoreError {
   return error instanceof StoreError && error.problem.code === 'data-full';
+}
+
+/** No room, or another process holds the database: the same can be asked for again, since nothing of it was committed. */
+export function isPassing(error: unknown): error is StoreError {
+  return isFull(error) || (error instanceof StoreError && error.problem.code === 'data-busy');
 }
 
 /** What a card shows; rendered at delivery. */
@@ -48,6 +55,8 @@ export interface Card {
   readonly deliveredRevision: number;
   readonly attempts: number;
   readonly notBefore: number;
+  /** Why the last attempt failed, in words for people; null once it was delivered. */
+  readonly lastFailure: string | null;
 }
 
 export interface NewCard {
@@ -80,7 +89,7 @@ export interface OpenIncident {
 }
 
 export interface OpenedIncident {
-  /** `joined`: the cluster had an open one, and nothing was changed but for its card. */
+  /** `joined`: the cluster had an open one, and nothing was changed but for its card. One that was mitigated is opened again by new harm. */
   readonly kind: 'opened' | 'joined' | 'reopened';
   readonly incident: Incident;
 }
@@ -121,9 +130,11 @@ export interface StepChange {
   readonly state: StepState;
   readonly at: number;
   readonly exitCode: number | null;
-  readonly note: string | null;
+  readonly note: StepSays | null;
   /** At most 2 kB. */
   readonly output: string | null;
+  /** On whose word it is done; absent where it was seen. */
+  readonly takenBy?: string;
   readonly entries: readonly NewTimelineEntry[];
 }
 
@@ -133,7 +144,7 @@ export interface StateChange {
   readonly from: readonly RunState[];
   readonly to: RunState;
   readonly at: number;
-  readonly explanation: string | null;
+  readonly explanation: readonly RunSays[] | null;
   readonly entries: readonly NewTimelineEntry[];
   /** Buttons that the new state offers. */
   readonly actions?: readonly Omit<ActionRecord, 'consumedAt'>[];
@@ -147,14 +158,20 @@ export interface StateChange {
 
 export interface Undone {
   readonly run: RunId;
-  readonly explanation: string;
+  readonly explanation: readonly RunSays[];
   readonly entries: readonly NewTimelineEntry[];
 }
 
 export interface TimelineQuery {
-  readonly cluster?: ClusterName;
+  /** Null for what belongs to no cluster. */
+  readonly cluster?: ClusterName | null;
   readonly run?: RunId;
   readonly incident?: IncidentId;
+  readonly kind?: TimelineEntry['kind'];
+  /** Entries beyond this number. */
+  readonly after?: number;
+  /** Entries up to this number. */
+  readonly until?: number;
   readonly limit?: number;
 }
 
@@ -190,7 +207,9 @@ export interface Store {
    * Commit the intent: state `started`, attempts + 1. Must be durable before anything is sent. Refused, with the run as it is, once
    * an abort was asked for: in the same commit, so that none can come between. Throws when the run is not `running`.
    */
-  recordIntent(change: Omit<StepChange, 'state' | 'exitCode' | 'note' | 'output'>): Promise<Result<Run, Run>>;
+  recordIntent(
+    change: Omit<StepChange, 'state' | 'exitCode' | 'note' | 'output' | 'takenBy'>,
+  ): Promise<Result<Run, Run>>;
   /** Commit what became of it. */
   recordOutcome(change: StepChange): Promise<Run>;
   /** Keeps who asked first; a repeated request, or one for a run that has ended, changes and appends nothing. */
@@ -231,6 +250,7 @@ export interface Store {
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
   /** Oldest first; with a limit, the newest so many. Those of an incident include what led to it. */
   listTimeline(query: TimelineQuery): Promise<readonly TimelineEntry[]>;
+  countTimeline(query: Omit<TimelineQuery, 'limit'>): Promise<number>;
   /** Last sequence and hash, null when empty. */
   timelineHead(): Promise<{ readonly sequence: number; readonly hash: string } | null>;
 

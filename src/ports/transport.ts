@@ -2,19 +2,23 @@
  * Port: run one text on one member and say truthfully what became of it. Owns the outcome union and its contract; holds no
  * SSH. Implemented by `adapters/ssh`. A caller never needs a try/catch: what can go wrong with a member is a value.
  */
-import type { Member, SshSettings } from '../domain/cluster.ts';
+import type { Member, SshSettings } from '../domain/facts/cluster.ts';
 
 export interface ExecRequest {
-  /** POSIX `sh` text out of the step catalogue. Sent as one argument to `sh -c`, through `sudo -n` where the cluster says so. */
+  /** POSIX `sh` text out of the step catalogue. Runs whole or not at all, through `sudo -n` where the cluster says so; finds its standard input empty. */
   readonly text: string;
   /** Upper bound in ms for the whole exec, connecting included. Past it the outcome is `timed-out`. */
   readonly timeoutMs: number;
   /** Cap in bytes for standard output and for standard error each; what is beyond is dropped and `truncated` says so. Default 1 MiB. */
   readonly maxOutputBytes?: number;
+  /** Of those that wait for a member, the ones without this go first: a look never holds up a step. */
+  readonly yields?: boolean;
 }
 
 export interface ExecOutput {
+  /** What the text itself said, from its first byte; empty when it never began. */
   readonly stdout: Uint8Array;
+  /** Also what a login shell said instead, when the text never began. */
   readonly stderr: Uint8Array;
   readonly truncated: boolean;
   /** Duration in ms, from the request to the outcome. */

@@ -2,9 +2,9 @@
  * One look at a cluster: the probe text on every member side by side, each answer parsed as it comes. Owns the fan-out, the nonce,
  * the clock and the cache of measured binaries; what is true on a member is `lxd`'s, how it is reached is the transport's.
  */
-import type { ClusterConfig, Member } from '../domain/cluster.ts';
-import type { ClusterObservation, MemberObservation, Reach } from '../domain/observation.ts';
-import type { ReleaseTable } from '../domain/release.ts';
+import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
+import type { ClusterObservation, MemberObservation, Reach } from '../domain/facts/observation.ts';
+import type { ReleaseTable } from '../domain/facts/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import type { PatternValue } from '../lxd/parse/log.ts';
@@ -25,11 +25,13 @@ export interface ProberParts {
   readonly installation?: string;
 }
 
-interface ProbeOptions {
+export interface ProbeOptions {
   /** Called once per member as its answer, or its failure, is there. */
   readonly onMember?: (observation: MemberObservation) => void;
   /** Upper bound per member in ms, connecting included. Default 20 s. */
   readonly timeoutMs?: number;
+  /** Steps that wait for a member go first. */
+  readonly yields?: boolean;
 }
 
 export interface Prober {
@@ -37,7 +39,8 @@ export interface Prober {
   probe(cluster: ClusterConfig, options?: ProbeOptions): Promise<ClusterObservation>;
 }
 
-const TIMEOUT_MS = 20_000;
+/** Upper bound per member where nobody asks for another. */
+export const PROBE_TIMEOUT_MS = 20_000;
 const OUTPUT_LIMIT = 4 * 1024 * 1024;
 
 /** Measured binaries per member: never shared, since a key is only as honest as the member that said it. */
@@ -48,7 +51,7 @@ async function probeMember(
   cache: BinaryCache,
   cluster: ClusterConfig,
   member: Member,
-  timeoutMs: number,
+  { timeoutMs = PROBE_TIMEOUT_MS, yields = false }: ProbeOptions,
 ): Promise<MemberObservation> {
   const place = `${member.host}:${String(member.port)}`;
   const knownBinaries = cache.get(place) ?? new Map<string, MeasuredBinary>();
@@ -60,7 +63,7 @@ async function probeMember(
   const sentAt = parts.clock.nowMs();
   const outcome = await parts.transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { text, timeoutMs, maxOutputBytes: OUTPUT_LIMIT },
+    { text, timeoutMs, maxOutputBytes: OUTPUT_LIMIT, yields },
   );
   const receivedAt = parts.clock.nowMs();
   const seen = { member: member.name, host: member.host, port: member.port, at: receivedAt };
@@ -83,7 +86,7 @@ export function createProber(parts: ProberParts): Prober {
       const startedAt = parts.clock.nowMs();
       const members = await Promise.all(
         cluster.members.map(async (member) => {
-          const seen = await probeMember(parts, cache, cluster, member, options.timeoutMs ?? TIMEOUT_MS);
+          const seen = await probeMember(parts, cache, cluster, member, options);
           parts.log.debug('member probed', { cluster: cluster.name, member: member.name, reach: seen.reach.kind });
           options.onMember?.(seen);
           return seen;

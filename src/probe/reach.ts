@@ -2,8 +2,8 @@
  * What an exec's outcome says about reaching a member. Owns the mapping alone. A member that can't be reached is data: the words
  * that say why go into the observation, clipped, and stay hostile.
  */
-import { assertNever } from '../domain/assert-never.ts';
-import type { Reach } from '../domain/observation.ts';
+import { assertNever } from '../domain/base/assert-never.ts';
+import type { Reach } from '../domain/facts/observation.ts';
 import { clipText, decodeText } from '../lxd/parse/bytes.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
@@ -32,9 +32,20 @@ export function reachOf(outcome: ExecOutcome): Reach | null {
 
 function reachOfExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reach | null {
   const stderr = decodeText(outcome.stderr.subarray(0, 16_384));
-  if (outcome.code !== 0 && isSudoRefusal(stderr)) return { kind: 'sudo-refused', text: clipText(stderr) };
+  if (outcome.code !== 0 && (isSudoRefusal(stderr) || isLastWordOfSudo(outcome, stderr))) {
+    return { kind: 'sudo-refused', text: clipText(stderr) };
+  }
   if (outcome.truncated) return { kind: 'garbled', text: 'the answer is longer than a probe’s can be' };
-  if (outcome.code === 0) return null;
+  // A probe always has an answer; without one the text never ran, and what was said instead is the reason.
+  if (outcome.code === 0 && (outcome.stdout.length > 0 || stderr === '')) return null;
   const said = clipText(stderr) || clipText(decodeText(outcome.stdout.subarray(0, 2000)));
   return { kind: 'garbled', text: `exit code ${String(outcome.code)}${said === '' ? '' : `: ${said}`}` };
+}
+
+/**
+ * Sudo is asked to speak English, but something in its place may not pass that on. A probe that ran has an answer: where there is none
+ * and sudo spoke last, it ran nothing, in whatever language it says so. That it can't resolve its host is a mere warning.
+ */
+function isLastWordOfSudo({ code, stdout }: Extract<ExecOutcome, { kind: 'exited' }>, stderr: string): boolean {
+  return code === 1 && stdout.length === 0 && /(?:^|\n)sudo(?:-rs)?: (?!unable to resolve host)[^\n]+\s*$/.test(stderr);
 }

@@ -13,12 +13,15 @@ export interface LxdBinarySpec {
   readonly version: string;
   /** Where the segment is loaded. Default 0x400000. */
   readonly loadAddress?: number;
+  /** Linked as a position-independent executable. */
+  readonly pie?: boolean;
 }
 
 const HEADER = 64;
 const PROGRAM_HEADER = 56;
 const FIRST_NAME = 'storage_zfs_remove_snapshots';
 const EXECUTABLE = 2;
+const POSITION_INDEPENDENT = 3;
 const AMD64 = 62;
 const LOADED = 1;
 const READABLE = 4;
@@ -34,9 +37,9 @@ function schemaTexts({ localSchema, globalSchema }: LxdBinarySpec): string {
     .join('');
 }
 
-function writeHeaders(file: DataView, loadAddress: number): void {
+function writeHeaders(file: DataView, loadAddress: number, pie: boolean): void {
   [0x7f, 0x45, 0x4c, 0x46, 2, 1, 1].forEach((byte, at) => file.setUint8(at, byte));
-  file.setUint16(16, EXECUTABLE, true);
+  file.setUint16(16, pie ? POSITION_INDEPENDENT : EXECUTABLE, true);
   file.setUint16(18, AMD64, true);
   file.setUint32(20, 1, true);
   file.setBigUint64(24, BigInt(loadAddress), true);
@@ -78,7 +81,7 @@ export function buildLxdBinary(spec: LxdBinarySpec): Uint8Array {
   const sliceAt = align(entriesAt + names.length * 16);
   const bytes = new Uint8Array(sliceAt + 32);
   const file = new DataView(bytes.buffer);
-  writeHeaders(file, loadAddress);
+  writeHeaders(file, loadAddress, spec.pie ?? false);
   bytes.set(texts, textsAt);
   names.forEach((name, index) => {
     const at = places.get(name) ?? 0;

@@ -2,7 +2,7 @@
  * Builds that scenarios use: a revision, the word that snap prints, and the release whose counts and names it has. Revisions and
  * words of 5.21.2, 5.21.3 and 5.21.4 are real ones for amd64; the others are made up.
  */
-import { findRelease } from '../domain/release.ts';
+import { findRelease } from '../domain/facts/release.ts';
 import { releaseTable } from '../lxd/data/index.ts';
 import type { Build } from './model/types.ts';
 
@@ -22,6 +22,12 @@ export interface SeriesBuilds {
   readonly lower: Build;
   /** One step further down. */
   readonly older: Build;
+  /** What another channel has. */
+  readonly other?: { readonly channel: string; readonly build: Build };
+}
+
+export function allBuilds({ higher, lower, older, other }: SeriesBuilds): readonly Build[] {
+  return [higher, lower, older, ...(other === undefined ? [] : [other.build])];
 }
 
 /** `fixed` gives a pair that has the upstream fix on both sides, which exists in 5.21 alone. */
@@ -32,6 +38,7 @@ export function buildsOf(series: Series, pair: 'plain' | 'fixed'): SeriesBuilds 
       higher: build('39480', '5.21.5-8f1d0c2', '5.21.5'),
       lower: build('38767', '5.21.4-aee7e08', '5.21.4'),
       older: build('32455', '5.21.3-75def3c', '5.21.3'),
+      other: { channel: '6/stable', build: build('41012', '6.7-1f11451', '6.7') },
     };
   }
   if (series === '5.0') {

@@ -63,8 +63,9 @@ export async function runRehearsal(options: RehearsalOptions): Promise<Rehearsal
   const other = findRunning(layout);
   if (other !== null) throw new Error(`one runs in ${layout.dir} already, as process ${String(other.pid)}`);
   rmSync(layout.stopFile, { force: true });
-  const saved = options.fresh === true ? null : loadSaved(layout);
-  const known = saved?.scenario === scenario.name && saved.series === series ? saved : null;
+  const saved = loadSaved(layout);
+  const isSame = saved?.scenario === scenario.name && saved.series === series;
+  const known = isSame && options.fresh !== true ? saved : null;
   const seed = options.seed ?? SEED;
   const state = known?.state ?? prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed });
   return open({
@@ -72,7 +73,7 @@ export async function runRehearsal(options: RehearsalOptions): Promise<Rehearsal
     scenario,
     series,
     state,
-    before: known?.places ?? [],
+    before: saved?.places ?? [],
     idleMs: options.idleMs ?? IDLE_MS,
     onText: options.onText ?? (() => undefined),
   });
@@ -83,7 +84,7 @@ interface Opening {
   readonly scenario: Scenario;
   readonly series: Series;
   readonly state: ClusterState;
-  /** Where members listened last time: kept where possible. */
+  /** Where members listened last time, in whatever scenario: kept where possible. */
   readonly before: readonly Place[];
   readonly idleMs: number;
   readonly onText: (member: string, text: string) => void;
@@ -139,7 +140,7 @@ function placesOf(state: ClusterState, servers: readonly MemberServer[]): readon
 function announce({ layout, scenario, series, state }: Opening, places: readonly Place[]): RehearsalInfo {
   const changed = new Set(state.members.filter((one) => one.faults.hostKeyChanged).map((one) => one.name));
   writeKnownHosts(layout, places, changed);
-  writeClusters(layout, CLUSTER_NAME, places, `Rehearsal; at its start: ${scenario.summary}`);
+  writeClusters(layout, CLUSTER_NAME, places, `Rehearsal "${scenario.name}", not production; --fresh begins it anew`);
   const info: RehearsalInfo = {
     pid: process.pid,
     startTicks: startTicksOf(process.pid) ?? '',
@@ -177,11 +178,11 @@ async function openServer(
     hostKey: ensureKey(layout, member.name).private,
     clientKey,
     onActivity,
-    start(text) {
-      const path = findUnprefixedPath(text);
+    start(command, input) {
+      const path = findUnprefixedPath(`${command}\n${input ?? ''}`);
       if (path === null) {
-        onText(member.name, text);
-        return startText(layout, member.name, text, member.faults.delayMs / 1000);
+        onText(member.name, input ?? command);
+        return startText(layout, member.name, command, member.faults.delayMs / 1000);
       }
       return { refusal: `rehearsal: refused, a path of LXD’s own does not hang on LOCKSTEP_ROOT: ${path}` };
     },

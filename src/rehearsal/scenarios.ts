@@ -194,6 +194,30 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'upgrade-due',
+    summary: 'a healthy cluster; the channel has a newer release with the same database schema, ready for an upgrade',
+    pair: 'fixed',
+    from: 'lower',
+    happen(stage) {
+      stage.release(stage.builds.higher.revision);
+    },
+  },
+  {
+    name: 'left-behind',
+    summary: 'members refreshed themselves past one with an open session; it was restarted since, and nobody serves',
+    pair: 'fixed',
+    from: 'lower',
+    happen(stage) {
+      stage.release(stage.builds.higher.revision);
+      stage.openSession('m3');
+      stage.refresh(['m1'], stage.builds.higher.revision);
+      stage.pass(60);
+      stage.closeSessions('m3');
+      stage.restart(['m3']);
+      stage.pass(20);
+    },
+  },
+  {
     name: 'evacuated',
     summary: 'one member is evacuated; the others serve',
     happen(stage) {

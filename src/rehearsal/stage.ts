@@ -2,7 +2,7 @@
  * What a scenario can do to a new cluster: the acts of a person or of the hardware, and letting time pass. Every act goes the way
  * the real one would, so that logs, counters and files are the ones that such a history leaves.
  */
-import { runSql } from './model/sql-run.ts';
+import { runSql } from './model/sql.ts';
 import { mapNodes } from './model/tables.ts';
 import { advance } from './model/advance.ts';
 import type { SeriesBuilds } from './builds.ts';
@@ -10,8 +10,9 @@ import { evacuateInstances } from './model/daemon.ts';
 import { addChange, linkRevision, refreshSteps } from './model/snapd.ts';
 import type { MemberState } from './model/types.ts';
 import { launch, startSockets, startUnit, stopUnit } from './model/unit.ts';
-import { PATCH_FILE, requireMember } from './model/world.ts';
+import { newRecordPid, PATCH_FILE, requireMember } from './model/world.ts';
 import type { World } from './model/world.ts';
+import { SESSION_CMDLINE } from './processes.ts';
 
 export interface Stage {
   readonly world: World;
@@ -33,6 +34,9 @@ export interface Stage {
   sql(text: string): void;
   /** `lxc cluster evacuate --force`: its instances end. */
   evacuate(name: string): void;
+  /** Somebody has `lxc monitor` open there. */
+  openSession(name: string): void;
+  closeSessions(name: string): void;
   /** A change of snapd's own that does not come to an end. */
   pendingChange(name: string): void;
 }
@@ -78,6 +82,16 @@ export function makeStage(world: World, builds: SeriesBuilds): Stage {
     evacuate(name) {
       state.database = mapNodes(state.database, (row) => (row['name'] === name ? { ...row, state: 2 } : row));
       evacuateInstances(world, requireMember(state, name));
+    },
+    openSession(name) {
+      const pid = newRecordPid(world);
+      const member = requireMember(state, name);
+      member.host.sessions.push({ pid, app: 'lxc' });
+      world.processes.addRecord(member, pid, SESSION_CMDLINE.lxc);
+    },
+    closeSessions(name) {
+      const member = requireMember(state, name);
+      for (const { pid } of member.host.sessions.splice(0)) world.processes.removeRecord(member, pid);
     },
     pendingChange(name) {
       const change = { kind: 'auto-refresh', summary: 'Auto-refresh snap "lxd"', steps: [{ kind: 'stuck' }] } as const;

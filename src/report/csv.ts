@@ -2,10 +2,10 @@
  * A timeline as CSV (RFC 4180) for a spreadsheet: one row per entry. Pure. A cell that a spreadsheet would take for a formula
  * begins with an apostrophe, and so does one that began with an apostrophe; `uncell` takes it away again.
  */
-import type { OrderedEntry } from '../domain/timeline-order.ts';
-import { visibleLine, visibleLines } from '../domain/visible.ts';
+import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { visibleLine, visibleLines } from '../domain/base/visible.ts';
 import type { ReportSubject } from './subject.ts';
-import { isoTime, textOf } from './words.ts';
+import { isoTime, textOf } from './phrases.ts';
 
 export const CSV_COLUMNS = [
   'sequence',
@@ -32,8 +32,12 @@ export const CSV_COLUMNS = [
   'hash',
 ] as const;
 
+/** Without it, Excel on Windows shows `BÃ¼ro`. Programs that split by column need none, so there is one only where it matters. */
+const MARK = '\ufeff';
+
 export function reportCsv({ entries }: ReportSubject): string {
-  return [CSV_COLUMNS, ...entries.map(rowOf)].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+  const text = [CSV_COLUMNS, ...entries.map(rowOf)].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+  return /^\p{ASCII}*$/u.test(text) ? text : `${MARK}${text}`;
 }
 
 function rowOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {

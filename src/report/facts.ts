@@ -2,12 +2,13 @@
  * What a report says besides its entries, as values: summary, impact, detection, what helped, what is left to do. Pure. Markdown and
  * HTML show the same sentences; all of them are plain text that the format has still to escape.
  */
-import { describeDuration } from '../domain/duration.ts';
-import type { OrderedEntry } from '../domain/timeline-order.ts';
-import { visibleLine } from '../domain/visible.ts';
-import { lanesOf, outagesOf, outOf, totalOf } from './lanes.ts';
+import { describeDuration } from '../words/spans.ts';
+import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { visibleLine } from '../domain/base/visible.ts';
+import { followUpWords, planWords } from '../words/plans/index.ts';
+import { lanesOf, lengthOf, outagesOf, outOf } from './lanes.ts';
 import type { ReportSubject } from './subject.ts';
-import { isOneDay, milestonesOf, rangeWords, runWords, seconds, textOf } from './words.ts';
+import { isOneDay, lengthWords, milestonesOf, rangeWords, runWords, seconds, textOf } from './phrases.ts';
 
 export type Pair = readonly [label: string, value: string];
 
@@ -44,19 +45,19 @@ export function impactOf(subject: ReportSubject): Impact {
     outages.length === 0
       ? ['No member was seen not to serve.']
       : [
-          `At least one member was seen not to serve for ${describeDuration(totalOf(outages))}.`,
+          `At least one member was seen not to serve for ${lengthWords(lengthOf(outages))}.`,
           whole.length === 0
             ? 'At no time did every member fail at once.'
-            : `No member that was seen served for ${describeDuration(totalOf(whole))}: nobody could manage the cluster then.`,
+            : `No member that was seen served for ${lengthWords(lengthOf(whole))}: nobody could manage the cluster then.`,
         ];
   const stopped = subject.runs
     .filter(({ startedAt }) => startedAt !== null)
-    .map(({ id, plan }) => `Instances in run ${id}, as its plan said: ${visibleLine(plan.instances)}`);
+    .map(({ id, plan }) => `Instances in run ${id}, as its plan said: ${visibleLine(planWords(plan).instances)}`);
   return {
     sentences: [...sentences, ...stopped],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
-      out: describeDuration(outOf(lane)),
+      out: lengthWords(outOf(lane)),
       states: lane.segments.map(({ state, from }) => `${state} ${momentOf(from, subject)}`).join(', '),
     })),
   };
@@ -107,8 +108,11 @@ function clearedWords(cleared: readonly OrderedEntry[]): string {
 export function leftToDo(subject: ReportSubject): readonly string[] {
   const { incident, runs } = subject;
   const open = runs.filter(({ endedAt, state }) => endedAt === null && state !== 'rejected');
+  const accepted = runs.filter(({ state }) => state === 'accepted');
   const givenUp = runs.flatMap(({ state, plan }) =>
-    state === 'succeeded' && plan.givenUp !== undefined ? [visibleLine(plan.givenUp.followUp)] : [],
+    (state === 'succeeded' || state === 'accepted') && plan.givenUp !== undefined
+      ? [visibleLine(followUpWords(plan.givenUp))]
+      : [],
   );
   const out = lanesOf(subject).flatMap((lane) => {
     const last = lane.segments.at(-1);
@@ -119,6 +123,7 @@ export function leftToDo(subject: ReportSubject): readonly string[] {
       ? [`${incident.id} is ${incident.state}, not resolved.`]
       : []),
     ...open.map(({ id, state }) => `Run ${id} is ${state}.`),
+    ...accepted.map(({ id }) => `Run ${id} ended on a person's word, which is no success: see what its card says.`),
     ...givenUp,
     ...out,
   ];

@@ -2,8 +2,9 @@
  * A report as one HTML page that needs nothing else: no request, no font, no script from elsewhere; it works from a file, prints, and
  * is used with the keyboard. Pure. Text of others is escaped; the policy in its head lets only its own script run.
  */
-import type { Run } from '../domain/run.ts';
-import type { OrderedEntry } from '../domain/timeline-order.ts';
+import type { Run } from '../domain/run/run.ts';
+import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { explanationWords } from '../words/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
 import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from './facts.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, contentPolicy } from './html-page.ts';
@@ -20,7 +21,7 @@ import {
   seconds,
   stepWords,
   titleOf,
-} from './words.ts';
+} from './phrases.ts';
 
 export function reportHtml(subject: ReportSubject): string {
   const title = escape(titleOf(subject));
@@ -139,7 +140,8 @@ function commands(runs: readonly Run[]): readonly string[] {
       return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
     });
     const why = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
-    const end = run.explanation === null ? [] : [`<p>${escape(run.explanation)}</p>`];
+    const told = explanationWords(run);
+    const end = told === null ? [] : [`<p>${escape(told)}</p>`];
     const none = sent.length === 0 ? ['<p>Nothing was sent to any member.</p>'] : sent;
     return [
       `<h3>Run ${run.id}: ${run.strategy}</h3>`,

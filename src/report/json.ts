@@ -2,13 +2,15 @@
  * A report as JSON, with everything that the chain covers, so that another program can check it. Pure. The form is that of
  * `schema.ts`: what is unknown is null, never absent, but for the extras of an entry, which are part of its hash.
  */
-import type { Incident, Moment } from '../domain/incident.ts';
-import type { Run } from '../domain/run.ts';
-import type { OrderedEntry } from '../domain/timeline-order.ts';
+import type { Incident, Moment } from '../domain/incident/incident.ts';
+import type { Run } from '../domain/run/run.ts';
+import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { explanationWords } from '../words/runs/run.ts';
+import { stepWords } from '../words/runs/step.ts';
 import { lanesOf, outagesOf, type Lane } from './lanes.ts';
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from './subject.ts';
-import { isoTime } from './words.ts';
+import { isoTime } from './phrases.ts';
 
 export function reportJson(subject: ReportSubject): string {
   const { kind, name, cluster, madeAt, generator, members, runs, incident, entries, head, range } = subject;
@@ -24,7 +26,13 @@ export function reportJson(subject: ReportSubject): string {
     incident: incident === null ? null : incidentOf(incident),
     members,
     lanes: lanes.map(laneOf),
-    outages: outagesOf(lanes).map(({ from, to, whole }) => ({ from: isoTime(from), to: isoTime(to), whole })),
+    outages: outagesOf(lanes).map(({ from, to, earliest, until, whole }) => ({
+      earliest: isoTime(earliest),
+      from: isoTime(from),
+      until: isoTime(until),
+      to: isoTime(to),
+      whole,
+    })),
     runs: runs.map(runOf),
     entries: entries.map(entryOf),
   };
@@ -69,7 +77,7 @@ function runOf(run: Run): unknown {
     createdAt: isoTime(run.createdAt),
     startedAt: timeOf(run.startedAt),
     endedAt: timeOf(run.endedAt),
-    explanation: run.explanation,
+    explanation: explanationWords(run),
     approvals: run.approvals.map(({ describedAs, at, decision, reason }) => ({
       by: describedAs,
       at: isoTime(at),
@@ -84,7 +92,7 @@ function runOf(run: Run): unknown {
       startedAt: timeOf(startedAt),
       endedAt: timeOf(endedAt),
       exitCode,
-      note,
+      note: note === null ? null : stepWords(note),
       output,
       command: texts.get(`${id}@${member}`) ?? null,
     })),

@@ -3,7 +3,7 @@
  * A look sees a state, not the moment at which it began: that lies between the last look that saw something else (`since`) and
  * this one, and both ends stay in the value.
  */
-import type { MemberState, TimelineEntry } from '../domain/timeline.ts';
+import { toldState, type MemberState, type TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { ReportSubject, TimeRange } from './subject.ts';
 
 export interface Segment {
@@ -58,9 +58,9 @@ function laneOf(
 ): Lane {
   if (range === null || entries === undefined) return { cluster, member, segments: [] };
   const segments: Segment[] = [];
-  for (const [at, { state, happenedAt, since, sequence }] of entries.entries()) {
-    if (state === undefined || happenedAt > range.to) continue;
-    const to = Math.min(range.to, entries[at + 1]?.happenedAt ?? range.to);
+  const changes = changesIn(entries).filter(({ happenedAt }) => happenedAt <= range.to);
+  for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
+    const to = changes[at + 1]?.happenedAt ?? range.to;
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
     const from = Math.max(happenedAt, range.from);
     const known = segments.at(-1)?.from ?? range.from;
@@ -70,7 +70,23 @@ function laneOf(
   return { cluster, member, segments };
 }
 
+/** What a step saw, the next look sees again: the first of them tells when it began. */
+function changesIn(entries: readonly TimelineEntry[]): readonly (TimelineEntry & { readonly state: MemberState })[] {
+  let before: MemberState | null = null;
+  return entries.flatMap((entry) => {
+    const state = toldState(entry);
+    if (state === null || state === before) return [];
+    before = state;
+    return [{ ...entry, state }];
+  });
+}
+
+/** As with a segment, its ends are known only as well as somebody looked: it lasted from `from` to `until` at least. */
 export interface Outage extends TimeRange {
+  /** Last moment at which it had not begun yet. */
+  readonly earliest: number;
+  /** Last moment at which it was still so; it ended between this and `to`. */
+  readonly until: number;
   /** No member whose state is known serves. */
   readonly whole: boolean;
 }
@@ -78,54 +94,88 @@ export interface Outage extends TimeRange {
 /** Times in which at least one member was seen not to serve, cut where it begins or ends to be all of them. */
 export function outagesOf(lanes: readonly Lane[]): readonly Outage[] {
   const found: Outage[] = [];
-  for (const { at, until, out, known } of sweep(lanes)) {
+  for (const { from, to, earliest, until, out, known } of sweep(lanes)) {
     if (out === 0) continue;
     const whole = out === known;
     const before = found.at(-1);
-    if (before !== undefined && before.to === at && before.whole === whole)
-      found[found.length - 1] = { ...before, to: until };
-    else found.push({ from: at, to: until, whole });
+    if (before !== undefined && before.to === from && before.whole === whole)
+      found[found.length - 1] = { ...before, to, until };
+    else found.push({ from, to, earliest, until, whole });
   }
   return found;
 }
 
-interface Slice {
-  readonly at: number;
-  readonly until: number;
+interface Slice extends Omit<Outage, 'whole'> {
+  readonly out: number;
+  readonly known: number;
+}
+
+interface Turn {
+  /** Since when what turns here may have been so. */
+  readonly earliest: number;
   readonly out: number;
   readonly known: number;
 }
 
 function sweep(lanes: readonly Lane[]): readonly Slice[] {
-  const turns = new Map<number, { out: number; known: number }>();
-  const turn = (at: number, out: number, known: number): void => {
-    const there = turns.get(at) ?? { out: 0, known: 0 };
-    turns.set(at, { out: there.out + out, known: there.known + known });
+  const turns = new Map<number, Turn>();
+  const turn = (at: number, earliest: number, out: number, known: number): void => {
+    const there = turns.get(at) ?? { earliest, out: 0, known: 0 };
+    turns.set(at, {
+      earliest: Math.min(there.earliest, earliest),
+      out: there.out + out,
+      known: there.known + known,
+    });
   };
   for (const { segments } of lanes) {
-    for (const { state, from, to } of segments) {
+    for (const [index, { state, from, earliest, to }] of segments.entries()) {
       if (state === 'unknown') continue;
-      turn(from, isOut(state) ? 1 : 0, 1);
-      turn(to, isOut(state) ? -1 : 0, -1);
+      turn(from, earliest, isOut(state) ? 1 : 0, 1);
+      turn(to, segments[index + 1]?.earliest ?? to, isOut(state) ? -1 : 0, -1);
     }
   }
-  const moments = [...turns.keys()].sort((a, b) => a - b);
+  const moments = [...turns.entries()].sort(([a], [b]) => a - b);
   let [out, known] = [0, 0];
-  return moments.flatMap((at, index) => {
-    out += turns.get(at)?.out ?? 0;
-    known += turns.get(at)?.known ?? 0;
-    const until = moments[index + 1];
-    return until === undefined ? [] : [{ at, until, out, known }];
+  return moments.flatMap(([from, begin], index) => {
+    out += begin.out;
+    known += begin.known;
+    const [to, end] = moments[index + 1] ?? [];
+    if (to === undefined || end === undefined) return [];
+    return [{ from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
   });
 }
 
-export function totalOf(ranges: readonly TimeRange[]): number {
-  let sum = 0;
-  for (const { from, to } of ranges) sum += to - from;
-  return sum;
+/** How long something lasted, ms: no shorter, and no longer. Both are the same where its beginning and its end are known. */
+export interface Length {
+  readonly least: number;
+  readonly most: number;
 }
 
-/** How long that member was seen not to serve, ms. */
-export function outOf({ segments }: Lane): number {
-  return totalOf(segments.filter(({ state }) => isOut(state)));
+export function lengthOf(outages: readonly Pick<Outage, 'from' | 'to' | 'earliest' | 'until'>[]): Length {
+  let [least, most] = [0, 0];
+  for (const { from, to, earliest, until } of joined(outages)) {
+    least += Math.max(0, until - from);
+    most += to - earliest;
+  }
+  return { least, most };
+}
+
+/** What follows without a break is one: what is not known of the moment between them is no part of its length. */
+function joined<T extends Pick<Outage, 'from' | 'to' | 'until'>>(ranges: readonly T[]): readonly T[] {
+  const found: T[] = [];
+  for (const range of ranges) {
+    const before = found.at(-1);
+    if (before?.to === range.from) found[found.length - 1] = { ...before, to: range.to, until: range.until };
+    else found.push(range);
+  }
+  return found;
+}
+
+/** How long that member was seen not to serve. */
+export function outOf({ segments }: Lane): Length {
+  return lengthOf(
+    segments.flatMap((segment, index) =>
+      isOut(segment.state) ? [{ ...segment, until: segments[index + 1]?.earliest ?? segment.to }] : [],
+    ),
+  );
 }

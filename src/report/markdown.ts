@@ -2,12 +2,13 @@
  * A post-incident report as Markdown: what the record knows is filled in, what only people know has its place. Pure. All text of
  * entries and of members is escaped, quotations and commands stand in fences that they can't close.
  */
-import type { Run } from '../domain/run.ts';
-import type { OrderedEntry } from '../domain/timeline-order.ts';
+import type { Run } from '../domain/run/run.ts';
+import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { explanationWords } from '../words/runs/run.ts';
 import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
 import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from './facts.ts';
 import type { ReportSubject } from './subject.ts';
-import { commandsRun, marksOf, runWords, seconds, stepWords, titleOf } from './words.ts';
+import { commandsRun, marksOf, runWords, seconds, stepWords, titleOf } from './phrases.ts';
 
 const TO_FILL_IN = '*To be filled in.*';
 
@@ -88,7 +89,8 @@ function commands(runs: readonly Run[]): readonly string[] {
       '',
     ]);
     const why = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
-    const end = run.explanation === null ? [] : [escape(run.explanation), ''];
+    const told = explanationWords(run);
+    const end = told === null ? [] : [escape(told), ''];
     const none = sent.length === 0 ? ['Nothing was sent to any member.', ''] : sent;
     return [`### Run ${run.id}: ${run.strategy}`, '', escape(runWords(run)), '', ...why, ...end, ...none];
   });

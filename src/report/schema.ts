@@ -2,11 +2,11 @@
  * The JSON export's schema (JSON Schema 2020-12), documented field by field: what programs may rely on. A test holds every export
  * against it. A change that takes a field away, or gives it another meaning, raises `version`.
  */
-import { FINDING_KINDS } from '../domain/finding.ts';
-import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident.ts';
-import { STRATEGIES } from '../domain/plan.ts';
-import { RUN_STATES, STEP_STATES } from '../domain/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline.ts';
+import { FINDING_KINDS } from '../domain/finding/finding.ts';
+import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
+import { STRATEGIES } from '../domain/plan/plan.ts';
+import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
+import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 
 export const REPORT_FORMAT = 'lockstep-timeline';
 
@@ -49,12 +49,19 @@ const ENTRY = closed(
       'Last moment at which it was seen not to be so yet. Absent when the moment itself is known.',
     ),
     corrects: described(NUMBER, 'Number of the entry that this one corrects.'),
-    state: described(oneOf(MEMBER_STATES), 'Of member-state: what the member does from then on.'),
+    state: described(
+      oneOf(MEMBER_STATES),
+      'What the member does from then on: of member-state, and of step-done where the step saw it.',
+    ),
     finding: described(oneOf(FINDING_KINDS), 'Of finding-appeared and finding-cleared.'),
     members: described(list(TEXT), 'Members that a finding is about.'),
     includes: described(
       list(NUMBER),
       'Of incident-opened and incident-reopened: numbers of the entries that were on record before it and led to it. They are part of this export.',
+    ),
+    says: described(
+      list({ type: 'object', properties: { code: TEXT }, required: ['code'] }),
+      'What the text says, as codes with their values. A later version may add some.',
     ),
     author: described(TEXT, 'Who wrote the message that a note quotes. Not to be trusted.'),
     link: described(TEXT, 'Where that message stands. Not to be trusted.'),
@@ -143,7 +150,15 @@ export const REPORT_SCHEMA: Schema = {
       'What each member did over time. Nothing is said of times that no segment covers.',
     ),
     outages: described(
-      list(closed({ from: TIME, to: TIME, whole: { type: 'boolean' } })),
+      list(
+        closed({
+          earliest: described(TIME, 'Last moment at which it had not begun yet.'),
+          from: described(TIME, 'First moment at which it was seen to be so.'),
+          until: described(TIME, 'Last moment at which it was still so; it ended between this and to.'),
+          to: described(TIME, 'When it was seen to be over, or the end of the range.'),
+          whole: { type: 'boolean' },
+        }),
+      ),
       'Times in which at least one member was seen not to serve; whole when none of those that were seen served.',
     ),
     runs: described(list(RUN), 'Oldest first.'),

@@ -3,10 +3,10 @@
  * incident they belong to, the members, and what members did before the first of them. Holds no format: whatever two formats
  * could say differently is decided here or in `lanes.ts`.
  */
-import type { Incident } from '../domain/incident.ts';
-import type { Run } from '../domain/run.ts';
-import { orderTimeline, type OrderedEntry } from '../domain/timeline-order.ts';
-import type { TimelineEntry } from '../domain/timeline.ts';
+import type { Incident } from '../domain/incident/incident.ts';
+import type { Run } from '../domain/run/run.ts';
+import { orderTimeline, type OrderedEntry } from '../domain/timeline/timeline-order.ts';
+import { toldState, type TimelineEntry } from '../domain/timeline/timeline.ts';
 
 export type SubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
 
@@ -35,7 +35,7 @@ export interface SubjectInput {
   readonly incident: Incident | null;
   /** Of the whole chain when it is made; null when it is empty. */
   readonly head: Head | null;
-  /** `member-state` entries that the subject itself may lack: those of its clusters, in any order. */
+  /** Entries that tell what a member does, which the subject itself may lack: those of its clusters, in any order. */
   readonly states: readonly TimelineEntry[];
 }
 
@@ -55,8 +55,9 @@ export interface ReportSubject extends Omit<SubjectInput, 'entries' | 'states'> 
 
 export function createSubject(input: SubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
-  const own = input.entries.filter(({ kind }) => kind === 'member-state');
-  const states = orderTimeline([...input.states, ...own]).map(({ entry }) => entry);
+  const states = orderTimeline([...input.states, ...input.entries])
+    .map(({ entry }) => entry)
+    .filter((entry) => toldState(entry) !== null);
   return {
     ...input,
     entries,

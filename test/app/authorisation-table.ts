@@ -10,10 +10,10 @@
  */
 import type { ClusterOptions } from '../support/cluster.ts';
 import { aPerson } from '../support/cluster.ts';
-import type { IncidentButton } from '../../src/app/incident-actions.ts';
+import type { IncidentButton } from '../../src/app/incident/incident-actions.ts';
 import type { ActionRecord } from '../../src/ports/store.ts';
-import type { ApprovalPolicy, ClusterConfig, Roles } from '../../src/domain/cluster.ts';
-import type { PolicyAction } from '../../src/domain/policy.ts';
+import type { ApprovalPolicy, ClusterConfig, Roles } from '../../src/domain/facts/cluster.ts';
+import type { PolicyAction } from '../../src/domain/policy/policy.ts';
 
 export const PEOPLE = {
   viewer: aPerson('slack:UVIEW'),
@@ -71,8 +71,16 @@ export const TURNED: Readonly<Record<keyof ApprovalPolicy | keyof Roles | 'chang
 export type PersonName = keyof typeof PEOPLE;
 export type PolicyName = keyof typeof POLICIES;
 
-/** In which state the run is, when somebody tries; `none` without a run, `pending-break-glass` with one that takes nothing else. */
-export type Stage = 'none' | 'pending' | 'pending-break-glass' | 'running' | 'paused' | 'incident';
+/** In which state the run is, when somebody tries; `none` without a run, `pending-break-glass` and `pending-take-over` with one that takes
+ * nothing else. */
+export type Stage =
+  | 'none'
+  | 'pending'
+  | 'pending-break-glass'
+  | 'pending-take-over'
+  | 'running'
+  | 'paused'
+  | 'incident';
 
 interface Row {
   readonly stage: Stage;
@@ -166,6 +174,31 @@ const GIVEN_UP_REJECTED: Row = {
   policies: { ...REJECT.policies, breakGlass: 'nnyyyyhyyn', breakGlassAtNight: 'nnyyyyhyyn', expired: EXPIRED },
 };
 
+/** A person's word for a step that changes or protects something: an approver's who did not ask, whatever `allowRequester` says. */
+const VOUCH: Row = {
+  stage: 'paused',
+  asks: 'approve',
+  effect: 'resumed',
+  defaults: 'nnyyohhyyn',
+  policies: {
+    noConsole: 'nnyyohhcyn',
+    rolesOmitted: NOBODY,
+    breakGlass: 'nnyyonhyyn',
+    breakGlassAtNight: 'nnyyonhyyn',
+  },
+};
+/** Typed, who may see nothing at all is told so. */
+const VOUCH_TYPED: Row = {
+  ...VOUCH,
+  defaults: 'nnyyonnyyn',
+  policies: {
+    rolesOmitted: NOBODY,
+    noConsole: 'nnyyonncyn',
+    breakGlass: 'nnyyonnyyn',
+    breakGlassAtNight: 'nnyyonnyyn',
+  },
+};
+
 /** By what is typed. The first word is the command. */
 export const LINES: Readonly<Record<string, Row>> = {
   help: { stage: 'none', asks: null, effect: 'answer', defaults: EVERYBODY },
@@ -195,16 +228,21 @@ export const LINES: Readonly<Record<string, Row>> = {
   'timeline RUN': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
   'timeline INCIDENT --format html': { stage: 'incident', effect: 'answer', ...viewing(LOOK) },
   'timeline prod --format csv': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
-  'wait RUN': { stage: 'running', effect: 'answer', ...OPERATE },
+  'wait RUN': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
   'recover prod': { stage: 'none', effect: 'draft', ...OPERATE_HIDDEN },
+  'recover prod --take-over': { stage: 'none', effect: 'draft', ...OPERATE_HIDDEN },
   'recover prod --dry-run': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
+  'upgrade prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   approve: { effect: 'approved', ...APPROVE },
   'approve RUN': { effect: 'approved', ...APPROVE, policies: { ...APPROVE.policies, expired: EXPIRED } },
   'approve --break-glass "it burns"': { effect: 'approved', ...BREAK_GLASS },
   'approve r0': GIVEN_UP_WITHOUT_WORDS,
   'approve r0 --break-glass "it burns"': GIVEN_UP,
+  'approve r00': { ...GIVEN_UP_WITHOUT_WORDS, stage: 'pending-take-over' },
+  'approve r00 --break-glass "its host is gone"': { ...GIVEN_UP, stage: 'pending-take-over' },
   reject: { effect: 'rejected', ...REJECT },
   'reject r0': GIVEN_UP_REJECTED,
+  'reject r00': { ...GIVEN_UP_REJECTED, stage: 'pending-take-over' },
   abort: {
     stage: 'pending',
     effect: 'aborted',
@@ -214,7 +252,7 @@ export const LINES: Readonly<Record<string, Row>> = {
   'abort RUN': { stage: 'running', effect: 'abort-asked', ...OPERATE },
   'abort r0': { stage: 'paused', effect: 'aborted', ...OPERATE },
   'resume retry': { stage: 'paused', effect: 'resumed', ...OPERATE },
-  'resume done': { stage: 'paused', effect: 'resumed', ...OPERATE },
+  'resume done': VOUCH_TYPED,
 };
 
 /** By what a button means. */
@@ -223,7 +261,7 @@ export const BUTTONS: Readonly<Record<ActionRecord['kind'], Row>> = {
   reject: { effect: 'rejected', ...REJECT, policies: { ...REJECT.policies, expired: EXPIRED } },
   abort: { stage: 'running', effect: 'abort-asked', ...OPERATE_HIDDEN },
   'resume-retry': { stage: 'paused', effect: 'resumed', ...OPERATE_HIDDEN },
-  'resume-done': { stage: 'paused', effect: 'resumed', ...OPERATE_HIDDEN },
+  'resume-done': VOUCH,
 };
 
 /** Buttons of a plan that takes break-glass only, by what is written where they ask for words. */

@@ -1,23 +1,23 @@
 /** One attempt by one person under one policy, on a run in a given state: what was answered, and what became of the run. */
 import { COMMANDS } from '../../commands/index.ts';
-import { tokenOf } from '../../src/app/action-token.ts';
-import { incidentToken, type IncidentButton } from '../../src/app/incident-actions.ts';
-import type { AppDeps } from '../../src/app/deps.ts';
-import { documentCommands } from '../../src/app/docs.ts';
-import { createInbound, type HandleInbound, type Inbound } from '../../src/app/inbound.ts';
+import { tokenOf } from '../../src/app/call/action-token.ts';
+import { incidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';
+import type { AppDeps } from '../../src/app/call/deps.ts';
+import { documentCommands } from '../../src/app/line/docs.ts';
+import { createInbound, type HandleInbound, type Inbound } from '../../src/app/door/inbound.ts';
 import type { Data } from '../../src/domain/data.ts';
-import { requireIncidentId, type RunId } from '../../src/domain/ids.ts';
-import type { Incident } from '../../src/domain/incident.ts';
-import { principalOf, type Person, type Platform } from '../../src/domain/person.ts';
-import type { ClusterObservation } from '../../src/domain/observation.ts';
-import type { Run } from '../../src/domain/run.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+import { requireIncidentId, type RunId } from '../../src/domain/base/ids.ts';
+import type { Incident } from '../../src/domain/incident/incident.ts';
+import { principalOf, type Person, type Platform } from '../../src/domain/policy/person.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { Run } from '../../src/domain/run/run.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import type { ActionRecord, DraftRun, Store } from '../../src/ports/store.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { SILENT } from '../support/engine.ts';
+import { SILENT } from '../support/silent-log.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
-import { NOW } from '../support/observation.ts';
+import { NOW, THEIR_MARKER } from '../support/observation.ts';
 import { deadRow, downgradedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
 import type { Row, Stage } from './authorisation-table.ts';
@@ -40,6 +40,8 @@ export interface Attempted {
   /** A letter of the table. */
   readonly letter: string;
   readonly effect: Row['effect'] | 'nothing';
+  /** False for who was refused before it came to the run, since there is no cluster that they may see. */
+  readonly cameToRun: boolean;
   /** Refused attempts to decide that went on record. */
   readonly refusalsOnRecord: number;
 }
@@ -74,6 +76,7 @@ export async function attempt({ options, requester, person, stage, body }: Attem
       after,
       entries.filter(({ sequence }) => sequence > before),
     ),
+    cameToRun: bench.said.every((data) => data.kind !== 'refusal' || data.cluster !== null),
     refusalsOnRecord: entries.filter(({ kind }) => kind === 'approval-refused').length,
   };
 }
@@ -108,10 +111,8 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
         store: through,
         clock: { nowMs: () => clock.now, monotonicMs: () => clock.now },
         timers: {
-          sleep: (_ms, signal) =>
-            new Promise((resolve) => {
-              signal?.addEventListener('abort', () => resolve('aborted'));
-            }),
+          // Time passes by sleeping: nobody waits here.
+          sleep: async (_ms, signal) => (signal?.aborted === true ? 'aborted' : 'elapsed'),
         },
         ids: {
           runId: () => `r${count().padStart(6, '0')}`,
@@ -146,10 +147,10 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
 /** Drafted while the requester was an operator, whatever the policy says now. */
 async function draftBy(bench: Bench, requester: Person, options: ClusterOptions, stage: Stage): Promise<Run> {
   const { store, clock } = bench;
-  const drafted = await store.draftRun(await draftOf(requester, options, stage === 'pending-break-glass'));
+  const drafted = await store.draftRun(await draftOf(requester, options, stage));
   if (!drafted.ok) throw new Error('not drafted');
   const run = drafted.value;
-  if (stage === 'pending' || stage === 'pending-break-glass') return run;
+  if (stage.startsWith('pending')) return run;
   const at = clock.now;
   const change = { run: run.id, at, explanation: null, entries: [] };
   const record = { by: 'slack:UELSE', describedAs: 'else', at, decision: 'approve', reason: null } as const;
@@ -174,14 +175,28 @@ async function draftBy(bench: Bench, requester: Person, options: ClusterOptions,
   return requireRun(store, run.id);
 }
 
+const DRAFTS: Readonly<Partial<Record<Stage, { readonly line: string; readonly observation: ClusterObservation }>>> = {
+  'pending-break-glass': { line: 'recover prod --strategy unblock-dead-row', observation: deadRow() },
+  'pending-take-over': {
+    line: 'recover prod --take-over',
+    observation: {
+      ...OBSERVATION,
+      members: OBSERVATION.members.map((one) =>
+        one.facts === null ? one : { ...one, facts: { ...one.facts, marker: THEIR_MARKER } },
+      ),
+    },
+  },
+};
+
 const drafts = new Map<string, DraftRun>();
 
 /** What `recover` itself drafts; planned once, since no cell of the table is about the plan. */
-async function draftOf(requester: Person, options: ClusterOptions, givesUp: boolean): Promise<DraftRun> {
-  const key = `${principalOf(requester)} ${options.approvals?.expiresMs ?? ''} ${givesUp}`;
+async function draftOf(requester: Person, options: ClusterOptions, stage: Stage): Promise<DraftRun> {
+  const { line, observation } = DRAFTS[stage] ?? { line: 'recover prod', observation: OBSERVATION };
+  const key = `${principalOf(requester)} ${options.approvals?.expiresMs ?? ''} ${line}`;
   const known = drafts.get(key);
   if (known !== undefined) return known;
-  const bench = createBench(givesUp ? deadRow() : OBSERVATION);
+  const bench = createBench(observation);
   const store: Store = {
     ...bench.store,
     draftRun(draft) {
@@ -190,10 +205,7 @@ async function draftOf(requester: Person, options: ClusterOptions, givesUp: bool
     },
   };
   const asker = { ...options, roles: { operators: ['*'] } };
-  await bench.handlerFor(
-    asker,
-    store,
-  )(inbound(requester, { kind: 'line', text: `recover prod${givesUp ? ' --strategy unblock-dead-row' : ''}` }));
+  await bench.handlerFor(asker, store)(inbound(requester, { kind: 'line', text: line }));
   const draft = drafts.get(key);
   if (draft === undefined) throw new Error('not drafted');
   return draft;
@@ -248,6 +260,8 @@ function pressOf(kind: ActionRecord['kind'], words: string | null, run: Run | nu
 }
 
 const LETTERS: Readonly<Record<string, string>> = {
+  /** The person may: it is the cluster that speaks against an upgrade. */
+  'recover-first': 'y',
   'not-allowed': 'n',
   'own-approval': 'o',
   'console-approval-disallowed': 'c',

@@ -1,8 +1,8 @@
 /** Every cell of the table of `authorisation-table.ts`, tried through the one way in; and that the table leaves nothing out. */
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { INCIDENT_BUTTONS } from '../../src/app/incident-actions.ts';
-import type { PolicyAction } from '../../src/domain/policy.ts';
+import { INCIDENT_BUTTONS } from '../../src/app/incident/incident-actions.ts';
+import type { PolicyAction } from '../../src/domain/policy/policy.ts';
 import { attempt, type Attempt } from './authorisation-world.ts';
 import {
   BUTTONS,
@@ -52,7 +52,7 @@ describe.each(policies)('under the policy %s', (policy) => {
       const allowed = done.letter === 'y' || done.letter === 'p';
       if (done.letter === 'y') expect(done.effect, name).toBe(row.effect);
       if (!allowed) expect(done.effect, name).toBe('nothing');
-      const aloud = DECISIONS.has(row.asks) && REFUSED_ALOUD.has(done.letter);
+      const aloud = DECISIONS.has(row.asks) && REFUSED_ALOUD.has(done.letter) && done.cameToRun;
       expect(done.refusalsOnRecord, name).toBe(aloud ? 1 : 0);
     }
     expect(letters.join(''), people.join(' ')).toBe(expectedOf(row, policy));

@@ -1,6 +1,6 @@
 /** A plan that takes break-glass only, through the console: who may approve it, with what words, and what its card says. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/ids.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { deadRow, downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World, type WorldOptions } from './world.ts';
@@ -81,11 +81,12 @@ describe('a plan that takes break-glass only', () => {
       },
     );
     await world.type('alice', WAY);
-    expect(printed).toContain('BREAK-GLASS: Recovery of prod');
+    expect(printed).toContain('prod: BREAK-GLASS: a recovery waits for approval');
     expect(printed).toContain('This gives m3 up.');
-    expect(printed).toContain('lxc cluster remove --force m3');
     expect(printed).toContain('console:carol');
     expect(printed).not.toContain('console:bob');
+    await world.type('alice', 'runs');
+    expect(printed).toContain('lxc cluster remove --force m3');
   });
 
   test('is rejected by an approver, by who asked, and by who could have approved it', async () => {

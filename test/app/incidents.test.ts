@@ -1,9 +1,9 @@
 /** Incidents, notes and the timeline through the console and through the other ways in, with a real store. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound, type Inbound } from '../../src/app/inbound.ts';
-import { recordRestart } from '../../src/app/restart.ts';
-import type { IncidentId } from '../../src/domain/ids.ts';
+import { createInbound, type Inbound } from '../../src/app/door/inbound.ts';
+import { recordRestart } from '../../src/app/run/restart.ts';
+import type { IncidentId } from '../../src/domain/base/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -43,7 +43,7 @@ describe('an incident', () => {
     for (const [line, state] of [
       ['incident ack', 'acknowledged'],
       [`incident mitigate ${id.slice(0, 6)}`, 'mitigated'],
-      ['incident reopen i "came back"', 'open'],
+      [`incident reopen ${id.slice(0, 4)} "came back"`, 'open'],
       ['incident resolve a loose cable', 'resolved'],
       ['incident reopen', 'open'],
     ] as const) {
@@ -192,6 +192,22 @@ describe('a message that somebody adds', () => {
       [incident?.id, true, 'dora', 'https://chat.example/1'],
     ]);
   });
+});
+
+test('a message without words is refused in words, and a very long one says how much is missing', async () => {
+  open();
+  const add = async (text: string) => {
+    const note = { text, author: 'alertmanager', permalink: null, writtenAt: world.clock.now };
+    const person = { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: null } as const;
+    const address = { platform: 'console', channel: 'console', user: null, thread: null } as const;
+    const detached = new AbortController().signal;
+    const body = { kind: 'note', note } as const;
+    await createInbound(world.deps, COMMANDS)({ deliveryId: `d-${text.length}`, person, address, body, detached });
+    return (await world.store.listTimeline({})).at(-1)?.evidence ?? null;
+  };
+  expect(await add(' \n')).toBeNull();
+  expect(await add('line\n'.repeat(1600))).toBe('line\n'.repeat(1600));
+  expect(await add('x'.repeat(9000))).toMatch(/^x{8000}… \(1000 more characters\)$/);
 });
 
 test('what concerns one person is said to that person; what concerns the cluster to everybody', async () => {

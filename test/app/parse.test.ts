@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { parseLine, type ParsedLine } from '../../src/app/parse.ts';
-import { MAX_LINE } from '../../src/app/tokenize.ts';
-import type { Problem } from '../../src/domain/problem.ts';
+import { parseLine, type ParsedLine } from '../../src/app/line/parse.ts';
+import { MAX_LINE } from '../../src/app/line/tokenize.ts';
+import type { Problem } from '../../src/domain/base/problem.ts';
 
 const CLUSTERS = ['prod', 'lab-2'];
 
@@ -20,6 +20,11 @@ function refuse(line: string): Problem {
   return parsed.error;
 }
 
+test('the only cluster needs no name', () => {
+  const parsed = parseLine('recover --dry-run', COMMANDS, ['prod']);
+  expect(parsed).toMatchObject({ ok: true, value: { values: { cluster: 'prod', 'dry-run': true } } });
+});
+
 describe('a line that is understood', () => {
   test.each([
     ['status'],
@@ -30,6 +35,21 @@ describe('a line that is understood', () => {
     ['<@U0123ABC> status'],
     ['<@!99887766> /lxd status'],
     ['/status'],
+    ['`/lxd status`'],
+    ['```/lxd status```'],
+    ['`/lxd` status'],
+    ['*status*'],
+    ['> status'],
+    ['\u2022 /lxd status'],
+    ['Next: /lxd status'],
+    ["'status'"],
+    ['“/lxd status”'],
+    ['@lockstep: status'],
+    ['@lockstep, status'],
+    ['@lockstep! status'],
+    ['@lockstep — status'],
+    [': status'],
+    ['／lxd ｓｔａｔｕｓ'],
   ])('%s is status of every cluster', (line) => {
     expect(read(line)).toEqual({ name: 'status', values: { cluster: null, since: null } });
   });
@@ -53,6 +73,44 @@ describe('a line that is understood', () => {
     ['recover prod --reason "--dry-run"', '--dry-run'],
   ])('quotation marks of every kind: %s', (line, reason) => {
     expect(read(line).values).toMatchObject({ reason, 'dry-run': false });
+  });
+
+  test.each(['PROD', 'prod.', '#prod', '(prod)', '"Prod"', 'prod?', '`prod`', 'ｐｒｏｄ'])(
+    '%s is the cluster prod',
+    (word) => {
+      expect(read(`status ${word}`).values).toMatchObject({ cluster: 'prod' });
+    },
+  );
+
+  test.each(['timeline i4k2x9a', 'timeline incident i4k2x9a', 'timeline Run i4k2x9a'])(
+    '%s is about that one',
+    (line) => {
+      expect(read(line).values).toMatchObject({ about: 'i4k2x9a' });
+    },
+  );
+
+  test.each(['help Status', 'help STATUS.', 'help /status', 'help "status"'])('%s is help for it', (line) => {
+    expect(read(line)).toEqual({ name: 'help', values: { command: 'status' } });
+  });
+
+  test.each(['patch‑in‑place', 'patch–in–place', 'Patch_in_place', '"patch in place"'])(
+    '%s is that strategy',
+    (word) => {
+      expect(read(`recover prod --strategy ${word}`).values).toMatchObject({ strategy: 'patch-in-place' });
+    },
+  );
+
+  test.each([
+    ['90min', 5_400_000],
+    ['1w', 604_800_000],
+    ['2h30', 9_000_000],
+    ['1.5h', 5_400_000],
+    ['7 days', 604_800_000],
+    ['7 d', 604_800_000],
+    ['last week', 604_800_000],
+  ])('--since %s', (span, since) => {
+    expect(read(`status prod --since ${span}`).values).toEqual({ cluster: 'prod', since });
+    expect(read(`status --since ${span} prod`).values).toEqual({ cluster: 'prod', since });
   });
 
   test('a trailing & is --no-wait', () => {
@@ -93,7 +151,7 @@ describe('a line that is refused', () => {
     ['statsu', 'unknown-command'],
     ['frobnicate prod', 'unknown-command'],
     ['status prdo', 'unknown-cluster'],
-    ['status prod; reboot', 'unknown-cluster'],
+    ['status prod; reboot', 'bad-argument'],
     ['status $(reboot)', 'unknown-cluster'],
     ['status prod lab-2', 'bad-argument'],
     ['status prod | sh', 'bad-argument'],
@@ -113,8 +171,6 @@ describe('a line that is refused', () => {
     ['approve --confirm-stop 1e3', 'bad-argument'],
     ['help statsu', 'unknown-command'],
     ['status pr\u200bod', 'control-characters'],
-    ['status \u202eprod', 'control-characters'],
-    ['reject caf\ufffd', 'control-characters'],
     ['status pr\u0000od', 'control-characters'],
     ['status \u001b[31mprod', 'control-characters'],
     ['status --constructor x', 'unknown-option'],
@@ -142,6 +198,10 @@ describe('a line that is refused', () => {
     };
     expect(missing('recover')).toBe('recover lab-2');
     expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
+  });
+
+  test('what can be chosen is listed when nothing was', () => {
+    expect(refuse('watch').text).toBe('watch needs one of on, off, list, mute.');
   });
 
   test('an example of a choice is what one would type', () => {

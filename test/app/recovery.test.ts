@@ -1,10 +1,11 @@
 /** `recover`, `approve`, `reject`, `abort`, `wait`, `runs` through the console, with a real store and a runner that only notes. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/ids.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, dataOf, only, type World, type WorldOptions } from './world.ts';
+import { because, whyOf } from '../support/why.ts';
 
 let world: World;
 afterEach(() => world.close());
@@ -35,7 +36,7 @@ describe('recover', () => {
     });
     expect(plan).toMatchObject({ strategy: 'patch-in-place', recommended: true, digest: run?.digest });
     expect(plan.steps.map(({ id, member, text }) => ({ id, member, text }))).toEqual(run?.compiled);
-    expect(lines.at(-1)?.message.actions.map((action) => action.label)).toEqual(['Approve', 'Reject']);
+    expect(lines.at(-1)?.message.actions.map((action) => action.label)).toEqual(['Approve', 'Reject', 'Details']);
     expect(await kindsOnRecord()).toEqual(expect.arrayContaining(['plan-drafted', 'approval-asked']));
   });
 
@@ -52,6 +53,14 @@ describe('recover', () => {
     const plan = only(await world.type('alice', 'recover prod --dry-run'), 'plan');
     expect(plan).toMatchObject({ run: null, expiresAt: null });
     expect(await world.store.listRuns({})).toEqual([]);
+  });
+
+  test('the way from a dry run to the run keeps its target: without it the plan would be another one', async () => {
+    const members = three({ build: '5.21.3', kept: ['5.21.2'] });
+    open({}, { observation: observationOf({ members }) });
+    const line = 'recover prod --strategy planned-downgrade --to 5.21.2';
+    const shown = (await world.type('alice', `${line} --dry-run`)).find(({ data }) => data?.kind === 'plan');
+    expect(JSON.stringify(shown?.message.blocks.at(-1))).toContain(`/lxd ${line}"`);
   });
 
   test('of a cluster in step is a refusal, and on record', async () => {
@@ -75,6 +84,53 @@ describe('recover', () => {
     expect(refusal.reasons[0]?.code).toBe('strategy-not-available');
     expect(refusal.next).toContain('patch-in-place');
   });
+});
+
+test('a run that is stale offers the new plan with one press, asked for as the first one was', async () => {
+  open();
+  const run = await draft('recover prod --strategy stop-patch-start --reason "after the refresh"');
+  await world.store.decide({
+    run,
+    record: { by: 'console:bob', describedAs: 'bob', at: world.clock.now, decision: 'approve', reason: null },
+    required: 1,
+    entries: [],
+    tokenHash: null,
+  });
+  const explanation = because('LXD on m2 was 5.21.2 and is 5.21.3. Nothing was changed.');
+  const change = { run, from: ['approved'], to: 'stale', at: world.clock.now, explanation, entries: [] } as const;
+  await world.store.changeState(change);
+  const card = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'run');
+  expect(card?.message.actions.map(({ label }) => label)).toEqual(['Draft the new plan', 'Look again', 'Details']);
+  const plan = only(await world.type('alice', String(card?.message.actions[0]?.n)), 'plan');
+  expect(plan).toMatchObject({ strategy: 'stop-patch-start' });
+  expect(plan.run).not.toBe(run);
+  expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'after the refresh' });
+});
+
+test('the card of an incident says that its recovery succeeded, not what a look before that had seen', async () => {
+  open();
+  await world.type('alice', 'status prod');
+  const run = await draft();
+  const record = {
+    by: 'console:bob',
+    describedAs: 'bob',
+    at: world.clock.now,
+    decision: 'approve',
+    reason: null,
+  } as const;
+  await world.store.decide({ run, record, required: 1, entries: [], tokenHash: null });
+  const change = { run, explanation: null, entries: [] } as const;
+  await world.store.changeState({ ...change, from: ['approved'], to: 'running', at: world.clock.now + 1000 });
+  await world.store.changeState({
+    ...change,
+    from: ['running'],
+    to: 'succeeded',
+    at: world.clock.now + 60_000,
+    mitigates: 'every member serves',
+  });
+  const said = (await world.type('alice', 'runs')).map(({ message }) => message.summary);
+  expect(said).toContainEqual(expect.stringMatching(/^prod: in step again, after /));
+  expect(said.join()).not.toContain('LXD is down');
 });
 
 describe('a rollback', () => {
@@ -229,7 +285,7 @@ describe('reject, abort, wait, runs', () => {
     const run = await draft();
     const lines = await world.type('bob', "reject it's too risky tonight");
     expect(only(lines, 'run')).toMatchObject({ run, state: 'rejected' });
-    expect((await world.store.findRun(run))?.explanation).toBe("it's too risky tonight");
+    expect(whyOf(await world.store.findRun(run))).toBe("it's too risky tonight");
     expect(only(await world.type('bob', `approve ${run}`), 'refusal').reasons[0]?.code).toBe('already-decided');
   });
 
@@ -237,8 +293,7 @@ describe('reject, abort, wait, runs', () => {
     open();
     await draft();
     const [line] = (await world.type('bob', 'reject')).filter((each) => each.data?.kind === 'run');
-    expect(line?.message.actions).toEqual([]);
-    expect(only(await world.type('bob', '1'), 'problem').code).toBe('bad-argument');
+    expect(line?.message.actions.map(({ label }) => label)).toEqual(['Look again', 'Details']);
   });
 
   test('an abort of a run that waits ends it at once', async () => {

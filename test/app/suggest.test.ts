@@ -1,7 +1,9 @@
 /** Nearness of words. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { distance, suggest } from '../../src/app/suggest.ts';
+import { COMMANDS } from '../../commands/index.ts';
+import { distance, suggest } from '../../src/app/line/suggest.ts';
+import { unknownCommand } from '../../src/app/line/unknown-command.ts';
 
 describe('distance', () => {
   test.each([
@@ -22,6 +24,25 @@ describe('distance', () => {
         expect(distance(a, b)).toBeLessThanOrEqual(Math.max(a.length, b.length));
       }),
     );
+  });
+});
+
+describe('a word that names no command', () => {
+  test.each([
+    ['why', 'explain'],
+    ['Why?', 'explain'],
+    ['fix', 'recover'],
+    ['stop', 'abort'],
+    ['statsu', 'status'],
+    ['thanks', 'help'],
+  ])('%j leads to %s', (word, next) => {
+    expect(unknownCommand(word, COMMANDS)).toMatchObject({ code: 'unknown-command', next });
+  });
+
+  test('is meant by one command alone, and is none', () => {
+    const words = COMMANDS.flatMap(({ meantBy }) => meantBy ?? []);
+    expect(new Set(words).size).toBe(words.length);
+    expect(words.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
   });
 });
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { createPicture } from '../../src/adapters/picture/resvg.ts';
-import { err } from '../../src/domain/result.ts';
+import { err } from '../../src/domain/base/result.ts';
 import type { Picture } from '../../src/ports/picture.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';

@@ -8,22 +8,23 @@ import { createConsoleChat } from '../../src/adapters/console/chat.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createSession, type ConsoleSession } from '../../src/adapters/console/session.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
-import type { AppDeps, DoctorCheck, Runs } from '../../src/app/deps.ts';
-import { documentCommands } from '../../src/app/docs.ts';
-import { createInbound } from '../../src/app/inbound.ts';
-import { createPresent } from '../../src/app/present.ts';
-import type { ClusterConfig } from '../../src/domain/cluster.ts';
+import type { AppDeps, DoctorCheck, Runs } from '../../src/app/call/deps.ts';
+import { documentCommands } from '../../src/app/line/docs.ts';
+import { createInbound } from '../../src/app/door/inbound.ts';
+import { createPresent } from '../../src/app/run/present.ts';
+import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import type { Data } from '../../src/domain/data.ts';
-import type { RunId } from '../../src/domain/ids.ts';
-import type { ClusterObservation } from '../../src/domain/observation.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
 import type { Picture } from '../../src/ports/picture.ts';
-import type { Card, Store } from '../../src/ports/store.ts';
+import type { Store } from '../../src/ports/store.ts';
 import type { Ids, Log } from '../../src/ports/system.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import { aCluster } from '../support/cluster.ts';
 import { NOW } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { deliverCards } from '../support/deliver-cards.ts';
 
 export interface Line {
   readonly kind: 'post' | 'edit';
@@ -66,6 +67,8 @@ export interface WorldOptions {
   /** Text instead of JSON lines goes here. */
   readonly text?: (printed: string) => void;
   readonly picture?: Picture;
+  /** What the store has, and who lays it ready; nobody unless said. */
+  readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
 }
 
 export function createWorld(options: WorldOptions): World {
@@ -117,6 +120,7 @@ export function createWorld(options: WorldOptions): World {
     chats: new Map([['console', chat]]),
     tokenKey: 'a key of the test',
     codeVersion: '0.0.0',
+    ...options.staging,
     ...(options.picture === undefined ? {} : { picture: options.picture }),
     localChecks: () => Promise.resolve(options.checks ?? []),
     docs: documentCommands(COMMANDS),
@@ -127,7 +131,7 @@ export function createWorld(options: WorldOptions): World {
     backend: {
       handle: createInbound(deps, COMMANDS),
       runsIdle: () => Promise.resolve(),
-      outboxIdle: () => deliverAll(store, present, chat, clock),
+      outboxIdle: () => deliverCards(store, present, chat, clock.now),
     },
     chat,
     ids,
@@ -179,32 +183,6 @@ function fakeRuns(world: () => World): Runs {
       return found;
     },
   };
-}
-
-/** What the outbox does, without its waiting and retrying. */
-async function deliverAll(
-  store: Store,
-  present: ReturnType<typeof createPresent>,
-  chat: ReturnType<typeof createConsoleChat>,
-  clock: { readonly now: number },
-): Promise<void> {
-  for (const card of await store.dueCards(clock.now)) {
-    const rendered = await present.render(card.subject);
-    if (rendered === null) continue;
-    const address = { ...card.address, thread: await threadOf(store, card) };
-    const delivery =
-      card.externalId === null
-        ? await chat.post(address, rendered, card.id)
-        : await chat.edit(address, card.externalId, rendered);
-    if (delivery.kind !== 'delivered') throw new Error('the console did not take a message');
-    await store.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
-  }
-}
-
-async function threadOf(store: Store, card: Card): Promise<string | null> {
-  const parent = card.parent === null ? null : await store.findCard(card.parent);
-  if (parent === null) return card.address.thread;
-  return (await threadOf(store, parent)) ?? parent.externalId;
 }
 
 function countingIds(): Ids {

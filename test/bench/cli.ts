@@ -33,9 +33,14 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
   report: { needs: [], run: async () => (await import('./report-bench.ts')).benchReport() },
   chat: { needs: [], run: async () => (await import('./chat-bench.ts')).benchChat() },
+  flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 1) },
   recovery: {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 5),
+  },
+  upgrade: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 3),
   },
 };
 const DEFAULT = ['probe', 'memory'];
@@ -53,7 +58,7 @@ async function main(args: string[]): Promise<number> {
     return complain(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(BENCHES).join(', ')}`);
   const chosen = names.flatMap((name) => BENCHES[name] ?? []);
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
-  if (missing.has(ROOT)) return complain('recovery needs root on Debian, as the lab does');
+  if (missing.has(ROOT)) return complain('recovery and upgrade need root on Debian, as the lab does');
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
     return complain(`needs ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);

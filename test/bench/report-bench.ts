@@ -1,9 +1,16 @@
-/** What it takes to render a timeline of 10,000 entries, per format. The limit is a second each. */
+/**
+ * What it takes to render a timeline of 10,000 entries, per format: at most a second each. And how long a record of 100,000 keeps
+ * everybody else waiting while somebody asks for it in a chat: at most 200 ms at a time.
+ */
 import { createPicture } from '../../src/adapters/picture/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
 import { createSubject, type ReportSubject } from '../../src/report/subject.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
+import { createWorld } from '../app/world.ts';
+import { anEntry } from '../contract/store-fixtures.ts';
+import { createAsker } from '../support/chat-asker.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
+import { downgradedAll } from '../support/planning.ts';
 import { describeSeries, median } from './stats.ts';
 
 const ENTRIES = 10_000;
@@ -30,7 +37,55 @@ export async function benchReport(): Promise<boolean> {
     met = met && fits;
     print(`${describeSeries({ name: `${format}, ${Math.round(size / 1024)} KiB`, ms })}${fits ? '' : '   OVER'}`);
   }
-  return met;
+  return (await benchWaiting()) && met;
+}
+
+const LONG = 100_000;
+const BATCH = 5_000;
+const WAIT_LIMIT_MS = 200;
+
+/** The longest time in which the process did nothing else. */
+async function benchWaiting(): Promise<boolean> {
+  const world = createWorld({ observation: downgradedAll(), picture: createPicture() });
+  try {
+    for (let done = 0; done < LONG; done += BATCH) {
+      const entries = Array.from({ length: BATCH }, (_, at) =>
+        anEntry(`Step 4-patch on m1: the table says what the binaries say, ${done + at}.`, { happenedAt: done + at }),
+      );
+      await world.store.appendTimeline(entries, done);
+    }
+    const ask = createAsker(world.deps);
+    await ask('timeline prod --format png');
+    print(`a record of ${LONG} entries; nobody waits longer than ${WAIT_LIMIT_MS} ms at a time`);
+    let met = true;
+    for (const format of [null, ...REPORT_FORMATS]) {
+      const ms: number[] = [];
+      for (let round = 0; round < ROUNDS; round += 1) {
+        ms.push(await longestWait(() => ask(`timeline prod${format === null ? '' : ` --format ${format}`}`)));
+      }
+      const fits = median(ms) <= WAIT_LIMIT_MS;
+      met = met && fits;
+      print(`${describeSeries({ name: format ?? 'the card', ms })}${fits ? '' : '   OVER'}`);
+    }
+    return met;
+  } finally {
+    await world.close();
+  }
+}
+
+async function longestWait(work: () => Promise<unknown>): Promise<number> {
+  let longest = 0;
+  let last = performance.now();
+  const look = (): void => {
+    const now = performance.now();
+    longest = Math.max(longest, now - last);
+    last = now;
+  };
+  const looking = setInterval(look, 1);
+  await work();
+  look();
+  clearInterval(looking);
+  return longest;
 }
 
 async function render(

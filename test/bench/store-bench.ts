@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import Database from 'better-sqlite3';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
-import { requireRunId, type RunId } from '../../src/domain/ids.ts';
-import type { NewTimelineEntry } from '../../src/domain/timeline.ts';
+import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { aDraft, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { describeRatio, describeSeries, median, type Series } from './stats.ts';
 
@@ -150,7 +150,7 @@ async function timeAppends(
 
 /** The same columns, index, size and durability, without a chain, a head and a port. */
 function openPlain(path: string): { insert(entry: NewTimelineEntry): void; close(): void } {
-  const db = new Database(path);
+  const db = openDatabase(path);
   db.pragma('journal_mode = WAL');
   db.pragma('synchronous = FULL');
   db.exec(`CREATE TABLE entry (sequence INTEGER PRIMARY KEY, happened_at INTEGER, recorded_at INTEGER, kind TEXT, cluster TEXT,

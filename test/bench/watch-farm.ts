@@ -12,6 +12,8 @@ export interface FarmOrder {
   /** Simulated time: `start + (now - start) * factor`. */
   readonly start: number;
   readonly factor: number;
+  /** What a look takes on a member, in simulated ms. */
+  readonly answersAfterMs: number;
 }
 
 export interface FarmReady {
@@ -25,13 +27,14 @@ process.once('message', (order: FarmOrder) => {
   void serve(order);
 });
 
-async function serve({ members, clientKey, start, factor }: FarmOrder): Promise<void> {
+async function serve({ members, clientKey, start, factor, answersAfterMs }: FarmOrder): Promise<void> {
   const hostKeys = [generateTestKey()];
   const authorizedKeys = [{ ...clientKey, publicBlob: Buffer.from(clientKey.publicBlob) }];
   const now = (): number => start + (Date.now() - start) * factor;
   const servers = [];
+  const onExec = (exec: ScriptedExec): void => answer(exec, now, answersAfterMs / factor);
   for (let index = 0; index < members; index += 1) {
-    servers.push(await startSshServer({ hostKeys, authorizedKeys, onExec: (exec) => answer(exec, now) }));
+    servers.push(await startSshServer({ hostKeys, authorizedKeys, onExec }));
   }
   const ready: FarmReady = {
     ports: servers.map(({ port }) => port),
@@ -40,18 +43,19 @@ async function serve({ members, clientKey, start, factor }: FarmOrder): Promise<
   process.send?.(ready);
 }
 
-/** The text, in quotation marks for a shell or on standard input, names the nonce that its answer must carry. */
-function answer(exec: ScriptedExec, now: () => number): void {
-  let text = exec.command;
+/** The text on standard input names the nonce that its answer must carry. */
+function answer(exec: ScriptedExec, now: () => number, afterMs: number): void {
+  let text = '';
   const look = (): boolean => {
-    const nonce = /^N=['\\]+([A-Za-z0-9_-]+)['\\]+$/m.exec(text)?.[1];
+    const nonce = /^N='([A-Za-z0-9_-]+)'$/m.exec(text)?.[1];
     if (nonce === undefined) return false;
-    const frame = FRAME.replace(/lockstep-probe 1 n1 \d+/, `lockstep-probe 1 ${nonce} ${Math.round(now())}000000`);
-    exec.stdout(Buffer.from(frame.replace('\nend n1 ', `\nend ${nonce} `), 'latin1'));
-    exec.exit(0);
+    setTimeout(() => {
+      const frame = FRAME.replace(/lockstep-probe 1 n1 \d+/, `lockstep-probe 1 ${nonce} ${Math.round(now())}000000`);
+      exec.stdout(Buffer.from(frame.replace('\nend n1 ', `\nend ${nonce} `), 'latin1'));
+      exec.exit(0);
+    }, afterMs);
     return true;
   };
-  if (look()) return;
   exec.channel.on('data', function take(chunk: Buffer) {
     text += chunk.toString('latin1');
     if (look()) exec.channel.off('data', take);

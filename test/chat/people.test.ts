@@ -4,7 +4,7 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { refusalMessage } from '../../src/chat/views/answers.ts';
 import { message, people, text } from '../../src/chat/build.ts';
-import { requireClusterName } from '../../src/domain/ids.ts';
+import { requireClusterName } from '../../src/domain/base/ids.ts';
 
 const NAMED = ['slack:U0123ABC', 'slack:group:S0456', 'discord:10000000001', 'discord:role:20000000002', 'console:bob'];
 
@@ -46,10 +46,14 @@ test('of many the first are named', () => {
 test('a refusal names who may in its body, not in the line that a phone shows', () => {
   const refused = refusalMessage('Not approving', {
     cluster: requireClusterName('prod'),
-    reasons: [{ code: 'own-approval', text: 'Somebody else has to.', named: ['slack:U0123ABC'] }],
+    reasons: [
+      { code: 'own-approval', text: 'Somebody else has to.' },
+      { code: 'not-allowed', text: 'You are no approver.', named: ['slack:U0123ABC'] },
+    ],
     next: 'Ask one of them to approve.',
   });
   const { text: summary, blocks } = renderMessage(refused);
   expect(summary).not.toContain('U0123ABC');
-  expect(JSON.stringify(blocks)).toContain('Named for that: <@U0123ABC>.');
+  expect(JSON.stringify(blocks)).toContain('Next: Ask <@U0123ABC>.');
+  expect(JSON.stringify(blocks)).not.toContain('Ask one of them');
 });

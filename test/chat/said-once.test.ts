@@ -5,8 +5,9 @@ import { problemMessage } from '../../src/chat/views/answers.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
 import { runMessage } from '../../src/chat/views/run.ts';
 import type { Message } from '../../src/chat/message.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
+import { because } from '../support/why.ts';
 
 function timesIn(message: Message, words: string): number {
   return JSON.stringify(message.blocks).split(words).length - 1;
@@ -37,17 +38,19 @@ test('a summary that is cut stands below, whole', () => {
 });
 
 test('the reason of a rejection stands with who rejected', () => {
-  const approvals = [anApproval('console:bob', { decision: 'reject', reason: 'not before the back-up' })];
-  const run = aRun({ state: 'rejected', explanation: 'not before the back-up', approvals });
-  expect(timesIn(runMessage(run, T0, []), 'not before the back-up')).toBe(1);
-  const other = { ...run, explanation: 'something else' };
-  expect(timesIn(runMessage(other, T0, []), 'something else')).toBe(1);
+  const approvals = [anApproval('console:bob', { decision: 'reject', reason: 'not before the backup' })];
+  const run = aRun({ state: 'rejected', explanation: [{ code: 'reason', text: 'not before the backup' }], approvals });
+  expect(timesIn(runMessage({ run, now: T0, actions: [] }), 'not before the backup')).toBe(1);
+  const other = { ...run, explanation: because('something else') };
+  expect(timesIn(runMessage({ run: other, now: T0, actions: [] }), 'something else')).toBe(1);
 });
 
-test('a long milestone is told by its first sentence, with what to type apart', () => {
+test('a long milestone is told by its first sentences, with what to type apart', () => {
   const why = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
   const said = entryMessage(entryOf(`r1 is paused. ${why}Next: /lxd resume r1 retry`, 'run-paused'));
-  expect(said.summary).toBe('r1 is paused.');
+  expect(said.summary).toBe(
+    'r1 is paused. Writing failed on m1: exit code 7. Nobody knows more about it. Nobody knows more about it. Nobody knows more about it.',
+  );
   expect(said.tone).toBe('danger');
   expect(timesIn(said, 'exit code 7')).toBe(1);
   expect(said.blocks.at(-1)).toMatchObject({

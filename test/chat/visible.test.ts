@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { visibleLine, visibleLines } from '../../src/chat/visible.ts';
 
 // oxlint-disable-next-line no-control-regex -- what must not be left
-const ACTIVE = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/;
+const ACTIVE = /[\u0000-\u001f\u007f-\u009f\u200b\u202a-\u202e\u2060-\u2069\ufeff]/;
 
 describe('visibleLine', () => {
   test.each([

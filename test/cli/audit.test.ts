@@ -4,16 +4,17 @@
  */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import Database from 'better-sqlite3';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { openDatabase, type Database } from '../../src/adapters/sqlite/driver.ts';
 import { openAudit } from '../../src/adapters/sqlite/audit.ts';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { auditCommand } from '../../src/cli/audit.ts';
-import { requireIncidentId } from '../../src/domain/ids.ts';
-import type { NewTimelineEntry } from '../../src/domain/timeline.ts';
+import { requireIncidentId } from '../../src/domain/base/ids.ts';
+import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, M1, M2, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { tries } from '../support/long.ts';
 
 const INCIDENT = requireIncidentId('iaaaaaa');
 /** Between them they have something in every column. */
@@ -26,7 +27,11 @@ const ENTRIES: readonly NewTimelineEntry[] = [
     link: 'https://chat.example/1',
     run: RUN_A,
   }),
-  anEntry('it was not', { corrects: 3, incident: INCIDENT }),
+  anEntry('it was not', {
+    corrects: 3,
+    incident: INCIDENT,
+    says: [{ code: 'text', text: 'it was \uFFFDnot' }, { code: 'warning' }],
+  }),
 ];
 
 let folder: TemporaryDirectory;
@@ -75,8 +80,8 @@ async function verify(...options: readonly string[]): Promise<Verdict> {
 }
 
 /** What somebody with the file and the right tool could do, the triggers notwithstanding. */
-function tamper(work: (db: Database.Database) => void): void {
-  const db = new Database(file('lockstep.db'));
+function tamper(work: (db: Database) => void): void {
+  const db = openDatabase(file('lockstep.db'));
   db.exec('DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; PRAGMA ignore_check_constraints = ON');
   work(db);
   db.close();
@@ -103,9 +108,10 @@ const COLUMNS = [
   'author',
   'link',
   'includes',
+  'says',
 ];
 
-function columnsOf(db: Database.Database): readonly string[] {
+function columnsOf(db: Database): readonly string[] {
   return db
     .prepare<[], { name: string }>("SELECT name FROM pragma_table_info('timeline')")
     .all()
@@ -172,7 +178,7 @@ describe('lockstep audit verify', () => {
         expect(code).toBe(isOther ? 1 : 0);
         if (isOther) expect(said).toContain(`The chain is broken at entry ${sequence}`);
       }),
-      { numRuns: 120 },
+      { numRuns: tries(120) },
     );
   }, 60_000);
 
@@ -274,7 +280,7 @@ describe('lockstep audit verify', () => {
         if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
         else expect({ at, code, said }).toEqual({ at, code: 1, said: expect.stringMatching(/broken|damaged/) });
       }),
-      { numRuns: 120 },
+      { numRuns: tries(120) },
     );
   }, 120_000);
 });

@@ -16,12 +16,16 @@ describe('options', () => {
 
   test.each([
     [['--dta', 'x'], 'unknown-option', 'Did you mean --data?'],
-    [['--data'], 'bad-argument', '--data'],
-    [['--json=yes'], 'bad-argument', '--json'],
+    [['-data', 'x'], 'unknown-option', 'There is no option "-data". Did you mean --data?'],
+    [['—data', 'x'], 'unknown-option', 'There is no option "—data". Did you mean --data?'],
+    [['‑‑data=x'], 'unknown-option', 'Did you mean --data?'],
+    [['--data'], 'bad-argument', '--data needs a value.'],
+    [['--data', '--json'], 'bad-argument', '--data needs a value.'],
+    [['--json=yes'], 'bad-argument', '--json takes no value.'],
     [['word'], 'bad-argument', 'demo takes no argument "word".'],
   ])('%j is refused', (args, code, text) => {
     const parsed = parseOptionsAlone(args, TYPES, USAGE);
-    expect(parsed).toMatchObject({ ok: false, error: { code, next: `Usage: ${USAGE}` } });
+    expect(parsed).toMatchObject({ ok: false, error: { code, next: USAGE } });
     expect(parsed.ok ? '' : parsed.error.text).toContain(text);
   });
 });

@@ -8,7 +8,10 @@ import { isConnectionFailure } from '../../src/cli/stray-failures.ts';
 const LOADER = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
 /** A process guarded as the service is; `work` runs in it, and it prints "went on" 300 ms later if it still lives. */
-async function guarded(work: string): Promise<{ code: number | null; stdout: string; stderr: string }> {
+async function guarded(
+  work: string,
+  isTaken = '() => false',
+): Promise<{ code: number | null; stdout: string; stderr: string }> {
   const program = `
     import { createServer } from 'node:net';
     import { WebSocket } from 'ws';
@@ -16,7 +19,7 @@ async function guarded(work: string): Promise<{ code: number | null; stdout: str
     import { surviveStrayFailures } from './src/cli/stray-failures.ts';
     const log = createLog({ level: 'info' });
     log.registerSecret('xoxb-secret-of-a-workspace');
-    surviveStrayFailures(log);
+    surviveStrayFailures(log, ${isTaken});
     ${work}
     setTimeout(() => { console.log('went on'); process.exit(0); }, 300);
   `;
@@ -48,6 +51,16 @@ describe('a process guarded as the service is', () => {
 
     expect(ended).toMatchObject({ code: 0, stdout: 'went on\n' });
     expect(ended.stderr).toContain('TypeError: forgotten');
+  });
+
+  test('outlives the error of a chat’s library, which that chat takes', async () => {
+    const ended = await guarded(
+      `setTimeout(() => { throw new TypeError('a packet without data'); }, 10);`,
+      `(error) => error.message.includes('packet')`,
+    );
+
+    expect(ended).toMatchObject({ code: 0, stdout: 'went on\n' });
+    expect(ended.stderr).toContain('that chat alone is connected anew');
   });
 
   test('ends with 1 for any other error, which stands in the log without secrets', async () => {

@@ -21,6 +21,20 @@ describe('clusters.yaml', () => {
     expect(cluster?.ssh).toMatchObject({ sudo: false, jump: null, timeoutMs: 10_000, agent: false });
   });
 
+  test('guests are taken where that is said', () => {
+    expect(requireConfig({ yaml: goodYaml({ 16: '    guests: true' }) }).clusters[0]?.guests).toBe(true);
+    expect(requireConfig({ yaml: goodYaml() }).clusters[0]?.guests).toBeUndefined();
+  });
+
+  test('who is called is somebody whom a chat can call', () => {
+    const yaml = goodYaml({ 16: '    notify: [slack:group:S01ONCALL, "discord:role:42"]' });
+    expect(requireConfig({ yaml }).clusters[0]?.notify).toEqual(['slack:group:S01ONCALL', 'discord:role:42']);
+    expect(broken({ 16: '    notify: ["*", console:bob]' })).toEqual([
+      `16 clusters.prod.notify[0]: "*" can't be called in a chat.`,
+      `16 clusters.prod.notify[1]: "console:bob" can't be called in a chat.`,
+    ]);
+  });
+
   test('without roles everybody may view and nobody may change', () => {
     const [cluster] = requireConfig({ yaml: goodYaml({ 11: '', 12: '', 13: '' }) }).clusters;
     expect(cluster?.roles).toEqual({ viewers: ['*'], operators: [], approvers: [] });
@@ -37,7 +51,7 @@ describe('clusters.yaml', () => {
     expect(errors).toEqual([
       '4 clusters.prod.members[0].prot: Unknown key "prot".',
       '7 clusters.prod.ssh.user: This is a list, not a text.',
-      '10 clusters.prod.ssh.timeout: "10" is not a duration.',
+      '10 clusters.prod.ssh.timeout: "10" has no unit: 10s, 10m, 10h or 10d.',
       '12 clusters.prod.roles.operators[0]: "alice" names nobody.',
       '15 clusters.prod.approvals.required: This is 0, not a whole number from 1 to 10.',
     ]);
@@ -65,7 +79,7 @@ describe('clusters.yaml', () => {
     [
       'a unit that is missing',
       { 16: '    watch: {every: 60}' },
-      '16 clusters.prod.watch.every: "60" is not a duration.',
+      '16 clusters.prod.watch.every: "60" has no unit: 60s, 60m, 60h or 60d.',
     ],
     [
       'a duration that is too short',
@@ -74,8 +88,8 @@ describe('clusters.yaml', () => {
     ],
     [
       'a flag that is a word',
-      { 10: '      sudo: yes' },
-      '10 clusters.prod.ssh.sudo: This is "yes", neither true nor false.',
+      { 10: '      sudo: perhaps' },
+      '10 clusters.prod.ssh.sudo: This is "perhaps", neither true nor false.',
     ],
     [
       'a port out of range',
@@ -98,9 +112,9 @@ describe('clusters.yaml', () => {
       '4 clusters.prod.members[0].host: "-oProxyCommand=x" is not a host.',
     ],
     [
-      'a member name with a space',
-      { 4: '      - {name: m 1, host: a}' },
-      '4 clusters.prod.members[0].name: "m 1" is not the name of a member.',
+      'a member name that LXD keeps for itself',
+      { 4: '      - {name: none, host: a}' },
+      '4 clusters.prod.members[0].name: "none" is not the name of a member.',
     ],
     [
       'a member twice',
@@ -136,8 +150,8 @@ describe('clusters.yaml', () => {
     ],
     [
       'a bad day',
-      { 16: '    changeWindow: {days: [monday], from: "01:00", to: "02:00"}' },
-      '16 clusters.prod.changeWindow.days[0]: "monday" is not a day.',
+      { 16: '    changeWindow: {days: [someday], from: "01:00", to: "02:00"}' },
+      '16 clusters.prod.changeWindow.days[0]: "someday" is not a day.',
     ],
     [
       'a bad time of day',
@@ -150,17 +164,17 @@ describe('clusters.yaml', () => {
       '16 clusters.prod.changeWindow.timezone: "Mars/Base" is not a time zone.',
     ],
     [
-      'no back-up that stays',
+      'no backup that stays',
       { 16: '    backups: {keep: 0}' },
       '16 clusters.prod.backups.keep: This is 0, not a whole number from 1 to 1000.',
     ],
     [
-      'back-ups that go at once',
+      'backups that go at once',
       { 16: '    backups: {keep: 5, olderThan: 10s}' },
       '16 clusters.prod.backups.olderThan: 10s is not between 1d and 3650d.',
     ],
     [
-      'a misspelt back-up policy',
+      'a misspelt backup policy',
       { 16: '    backups: {olderThen: 30d}' },
       '16 clusters.prod.backups.olderThen: Unknown key "olderThen".',
     ],
@@ -227,6 +241,20 @@ describe('clusters.yaml', () => {
     expect(errorsOf({ yaml })).toEqual([
       '2 people.alice[1]: "discord:role:42" is not one person.',
       '3 people.bob: slack:U01ALICE belongs to "alice" already.',
+    ]);
+  });
+
+  test('records are kept unless it says for how long', () => {
+    expect(requireConfig({ yaml: goodYaml() }).keep).toEqual({ runsMs: null, exportsMs: null });
+    const keep = (value: string) => ({ yaml: `keep: ${value}\n${goodYaml()}` });
+    expect(requireConfig(keep('{runs: 400d, exports: 90d}')).keep).toEqual({
+      runsMs: 400 * 86_400_000,
+      exportsMs: 90 * 86_400_000,
+    });
+    expect(requireConfig(keep('{exports: 2w}')).keep).toMatchObject({ runsMs: null, exportsMs: 1_209_600_000 });
+    expect(errorsOf(keep('{runs: 7d, exports: 90}'))).toEqual([
+      expect.stringMatching(/^1 keep\.runs: .*7d/),
+      expect.stringMatching(/^1 keep\.exports: .*90/),
     ]);
   });
 

@@ -20,7 +20,10 @@ describe('.env and the environment', () => {
     const config = requireConfig({
       dotEnv: `SLACK_BOT_TOKEN=${BOT}\nSLACK_SIGNING_SECRET=${SIGNING}\nSLACK_PORT=3000\n`,
     });
-    expect(config.slack).toEqual({ botToken: BOT, receive: { kind: 'http', signingSecret: SIGNING, port: 3000 } });
+    expect(config.slack).toEqual({
+      botToken: BOT,
+      receive: { kind: 'http', signingSecret: SIGNING, port: 3000, host: '127.0.0.1' },
+    });
     expect(config.secrets).toEqual([BOT, SIGNING]);
   });
 
@@ -38,6 +41,27 @@ describe('.env and the environment', () => {
     expect(errorsOf({ dotEnv: both })).toEqual([
       '2 SLACK_APP_TOKEN: Both ways to receive from Slack are set: an app token (Socket Mode) and a signing secret or port (HTTP).',
     ]);
+  });
+
+  test('swapped tokens, and one that was copied by half, are called that', () => {
+    expect(errorsOf({ dotEnv: `SLACK_BOT_TOKEN=${APP}\nSLACK_APP_TOKEN=${BOT}\n` })).toEqual([
+      '1 SLACK_BOT_TOKEN: This is the other token, which begins with xapp-: the two are swapped.',
+      '2 SLACK_APP_TOKEN: This is the other token, which begins with xoxb-: the two are swapped.',
+    ]);
+    expect(errorsOf({ dotEnv: `SLACK_BOT_TOKEN=xoxb-12345\nSLACK_APP_TOKEN=${APP}\n` })).toEqual([
+      '1 SLACK_BOT_TOKEN: This token is too short: its end is missing.',
+    ]);
+  });
+
+  test('the proxy has the names that others read, in any case, and its password is kept out of the log', () => {
+    const env = { https_proxy: 'http://bot:p%40ss@proxy.corp:3128/', NO_PROXY: 'corp, .internal' };
+    const config = requireConfig({ env, dotEnv: 'HTTPS_PROXY=http://other:80\n' });
+    const proxy = { url: 'http://proxy.corp:3128', login: 'bot:p@ss', except: ['corp', '.internal'] };
+    expect([config.proxy, config.secrets]).toEqual([proxy, ['p@ss']]);
+    expect(requireConfig({ dotEnv: 'HTTPS_PROXY=proxy.corp:3128\n' }).proxy?.url).toBe('http://proxy.corp:3128');
+    const odd = requireConfig({ env: { HTTPS_PROXY: 'socks5://proxy.corp:1080' } });
+    expect([odd.proxy, odd.warnings.map(({ where }) => where)]).toEqual([null, ['HTTPS_PROXY']]);
+    expect(requireConfig({}).proxy).toBeNull();
   });
 
   test('the environment has the last word', () => {

@@ -28,6 +28,7 @@ test('the example of clusters.yaml is a valid configuration with every section',
         timeoutMs: 10_000,
       },
       channels: { slack: 'C0123456789', discord: '112233445566778899' },
+      notify: ['slack:group:S01ONCALL'],
       roles: {
         viewers: ['*'],
         operators: ['console:alice', 'slack:U01ALICE'],

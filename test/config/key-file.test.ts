@@ -67,7 +67,7 @@ describe('key files, on a real file system with real keys', () => {
 describe('files that clusters.yaml names', () => {
   test('a key that is missing, open to others or unreadable is an error at its line', () => {
     const yaml = goodYaml();
-    const at = (file: { text: string; mode?: number; readable?: boolean }) =>
+    const at = (file: { text: string; mode?: number; readable?: boolean; own?: boolean }) =>
       errorsOf({ yaml, files: { '/home/op/.ssh/lockstep': file } });
     expect(errorsOf({ yaml: goodYaml({ 8: '      key: /none' }) })).toEqual([
       '8 clusters.prod.ssh.key: There is no key file /none.',
@@ -75,7 +75,16 @@ describe('files that clusters.yaml names', () => {
     expect(at({ text: PRIVATE_KEY, mode: 0o644 })[0]).toContain(
       '8 clusters.prod.ssh.key: The key file /home/op/.ssh/lockstep may be read by others',
     );
+    expect(at({ text: PRIVATE_KEY, mode: 0o640 })).toHaveLength(1);
     expect(at({ text: PRIVATE_KEY, readable: false })[0]).toContain('may not be read by this user');
+  });
+
+  test('a key of another user may be open to the group by which we read it, as SSH itself has it', () => {
+    const yaml = goodYaml();
+    const at = (mode: number) =>
+      errorsOf({ yaml, files: { '/home/op/.ssh/lockstep': { text: PRIVATE_KEY, mode, own: false } } });
+    expect(at(0o440)).toEqual([]);
+    expect(at(0o444)[0]).toContain('may be read by others');
   });
 
   test('a known_hosts that is not there yet is a warning that names lockstep trust', () => {

@@ -2,13 +2,21 @@
 import type { ConfigFiles } from '../../src/config/files.ts';
 import { type Config, loadConfig, type LoadOptions } from '../../src/config/load.ts';
 import type { ConfigProblem } from '../../src/config/problem.ts';
-import type { Result } from '../../src/domain/result.ts';
+import type { Result } from '../../src/domain/base/result.ts';
+import { readTextFile } from '../../src/domain/base/text-file.ts';
 
 interface FakeFile {
-  readonly text: string;
+  /** Bytes where the encoding matters. */
+  readonly text: string | Uint8Array;
   readonly mode?: number;
   readonly readable?: boolean;
+  /** Of the user who runs Lockstep. */
+  readonly own?: boolean;
+  /** On a file system that is mounted read-only. */
+  readonly fixed?: boolean;
 }
+
+type Writers = ReturnType<ConfigFiles['writers']>;
 
 export const PRIVATE_KEY = '-----BEGIN RSA PRIVATE KEY-----\nMIIE\n-----END RSA PRIVATE KEY-----\n';
 
@@ -18,29 +26,43 @@ const MACHINE: Readonly<Record<string, FakeFile>> = {
   '/home/op/.ssh/known_hosts': { text: '', mode: 0o644 },
 };
 
-function filesOf(files: Readonly<Record<string, FakeFile>>): ConfigFiles {
+function filesOf(files: Readonly<Record<string, FakeFile>>, writers: Readonly<Record<string, Writers>>): ConfigFiles {
   return {
     read: (path) => {
       const file = files[path];
-      return file === undefined ? { kind: 'missing' } : { kind: 'text', text: file.text };
+      if (file?.readable === false) return { kind: 'unreadable', reason: 'EACCES' };
+      return file === undefined
+        ? { kind: 'missing' }
+        : { kind: 'text', ...readTextFile(typeof file.text === 'string' ? Buffer.from(file.text) : file.text) };
     },
     look: (path) => {
       const file = files[path];
       if (file === undefined) return { kind: 'missing' };
-      return { kind: 'file', mode: file.mode ?? 0o600, readable: file.readable ?? true };
+      const { mode = 0o600, readable = true, own = true, fixed = false } = file;
+      return { kind: 'file', mode, readable, own, fixed };
     },
+    writers: (path) => writers[path] ?? null,
   };
 }
 
 export interface Loaded {
-  readonly yaml?: string;
-  readonly dotEnv?: string;
+  readonly yaml?: string | Uint8Array;
+  readonly dotEnv?: string | Uint8Array;
   readonly env?: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, FakeFile>>;
+  /** Who may write which path, where others than its owner may. */
+  readonly writers?: Readonly<Record<string, Writers>>;
   readonly options?: Partial<LoadOptions>;
 }
 
-export function load({ yaml, dotEnv, env, files, options }: Loaded): Result<Config, readonly ConfigProblem[]> {
+export function load({
+  yaml,
+  dotEnv,
+  env,
+  files,
+  writers = {},
+  options,
+}: Loaded): Result<Config, readonly ConfigProblem[]> {
   const texts: Record<string, FakeFile> = { ...MACHINE, ...files };
   if (yaml !== undefined) texts['/etc/lockstep/clusters.yaml'] = { text: yaml };
   if (dotEnv !== undefined) texts['/etc/lockstep/.env'] = { text: dotEnv };
@@ -48,7 +70,7 @@ export function load({ yaml, dotEnv, env, files, options }: Loaded): Result<Conf
     env: { HOME: '/home/op', ...env },
     cwd: '/etc/lockstep',
     clusters: yaml === undefined ? 'none' : 'required',
-    files: filesOf(texts),
+    files: filesOf(texts, writers),
     ...options,
   });
 }

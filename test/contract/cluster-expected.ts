@@ -1,7 +1,7 @@
 /** What the cluster contract expects of each scenario: findings with their members, then the plan or the refusal. */
-import type { FindingKind } from '../../src/domain/finding.ts';
-import type { OfferAnswer } from '../../src/domain/offer.ts';
-import type { RefusalCode, Strategy } from '../../src/domain/plan.ts';
+import type { FindingKind } from '../../src/domain/finding/finding.ts';
+import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
+import type { RefusalCode, Strategy } from '../../src/domain/plan/plan.ts';
 
 type Seen = readonly (readonly [FindingKind, ...string[]])[];
 
@@ -48,7 +48,10 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
   },
   'downgraded-one': {
     findings: [['mixed-binaries', 'm3']],
-    plan: { strategy: 'align-revision', stages: ['1-back-up m1 m2 m3', '2-refresh m3', '3-await-ready m1 m2 m3'] },
+    plan: {
+      strategy: 'align-revision',
+      stages: ['1-back-up m1 m2 m3', '2-ask-snapd m3', '3-refresh m3', '4-await-ready m1 m2 m3'],
+    },
   },
   'downgraded-minority-patched': {
     findings: [
@@ -66,7 +69,10 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
       ['upgrade-waiting', 'm1'],
       ['refresh-blocked-by-lxd', 'm1'],
     ],
-    plan: { strategy: 'align-revision', stages: ['1-back-up m1 m2 m3', '2-refresh m2 m3', '3-await-ready m1 m2 m3'] },
+    plan: {
+      strategy: 'align-revision',
+      stages: ['1-back-up m1 m2 m3', '2-ask-snapd m2 m3', '3-refresh m2 m3', '4-await-ready m1 m2 m3'],
+    },
   },
   'stopped-all': {
     findings: [
@@ -113,8 +119,8 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
   'leftover-patch': { findings: [['patch-left-over', 'm2']], plan: ['patch-left-over', 'in-step'] },
   'bad-patch': {
     findings: [
-      ['stale-counter', ...ALL],
       ['crash-loop-other-cause', 'm1'],
+      ['stale-counter', ...ALL],
       ['patch-left-over', 'm1'],
     ],
     plan: ['patch-left-over', 'crash-loop-other-cause'],
@@ -145,6 +151,8 @@ export interface Repair {
   readonly approval?: readonly [person: string, line: string];
   /** Findings afterwards, when it is not `in-step`. */
   readonly after?: readonly FindingKind[];
+  /** Members whose LXD waits and, before the fix, ends at no signal but the last one. Instances go on. */
+  readonly killed?: readonly string[];
 }
 
 const BREAK_GLASS = ['carol', 'approve --break-glass "m3 burnt down"'] as const;
@@ -156,6 +164,13 @@ export const REPAIRS: readonly Repair[] = [
   { scenario: 'stale-while-serving', line: '', strategy: 'sql-live' },
   { scenario: 'downgraded-one', line: '', strategy: 'align-revision' },
   { scenario: 'upgrade-waiting', line: '', strategy: 'align-revision' },
+  // The one that is ahead goes back, and a change of snapd hangs on it.
+  {
+    scenario: 'upgrade-waiting',
+    line: '--strategy align-revision --to 5.21.2',
+    strategy: 'align-revision',
+    killed: ['m1'],
+  },
   { scenario: 'upgraded', line: '--strategy planned-downgrade --to 5.21.2', strategy: 'planned-downgrade' },
   { scenario: 'stopped-all', line: '', strategy: 'stop-patch-start' },
   {

@@ -5,21 +5,23 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { loadConfig } from '../../src/config/load.ts';
-import type { ClusterConfig } from '../../src/domain/cluster.ts';
+import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import type { Data } from '../../src/domain/data.ts';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createLockstep } from '../../src/main.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import { createProber } from '../../src/probe/probe.ts';
-import { SILENT } from '../support/engine.ts';
+import type { Prober } from '../../src/probe/probe.ts';
+import { SILENT } from '../support/silent-log.ts';
 import { EXPECTED, OFFERS, REPAIRS } from './cluster-expected.ts';
 import type { Expected, Repair } from './cluster-expected.ts';
 import { offersOf } from './offers.ts';
@@ -32,54 +34,50 @@ interface ContractCluster {
 
 export type MakeCluster = (scenario: string) => Promise<ContractCluster>;
 
-export interface ContractOptions {
-  /** Clusters can be made side by side. */
-  readonly concurrent?: boolean;
-  /** What to try: `looks` reads only, `ends` runs repairs. Both when left out. */
-  readonly only?: 'looks' | 'ends';
-}
-
 /** A crash loop blurs one look in many; what is expected has to come within so many. */
 const LOOKS = 4;
-const LOOK_MS = 60_000;
-const REPAIR_MS = 240_000;
 
-export function clusterContract(name: string, make: MakeCluster, options: ContractOptions = {}): void {
-  const run = options.concurrent === true ? test.concurrent : test;
+/** Reads only. `scenarios`: those to look at; all when left out. */
+export function testLooks(name: string, make: MakeCluster, scenarios: readonly string[] = Object.keys(EXPECTED)): void {
   describe(`${name}: the cluster contract`, () => {
-    if (options.only !== 'ends') {
-      for (const [scenario, expected] of Object.entries(EXPECTED)) {
-        run(`${scenario} is seen and planned for what it is`, { timeout: LOOK_MS }, async () => {
-          await using(make, scenario, async ({ config }) => {
-            expect(await lookUntil(requireCluster(config), expected)).toEqual(expected);
-          });
+    const parts = { clock: createClock(), timers: createTimers(), log: SILENT };
+    const transport = createSshTransport(parts);
+    const ids = createIds();
+    const prober = createProber({ ...parts, transport, ids, releases: releaseTable, patterns: logPatterns });
+    afterAll(() => transport.close());
+
+    test.each(scenarios)('%s is seen and planned for what it is', async (scenario) => {
+      const expected = EXPECTED[scenario];
+      if (expected === undefined) throw new Error(`nothing is expected of ${scenario}`);
+      await using(make, scenario, async ({ config }) => {
+        expect(await lookUntil(prober, requireCluster(config), expected)).toEqual(expected);
+      });
+    });
+
+    test.each(Object.entries(OFFERS).filter(([scenario]) => scenarios.includes(scenario)))(
+      '%s: each member says what its channel offers',
+      async (scenario, offer) => {
+        await using(make, scenario, async ({ config }) => {
+          const cluster = requireCluster(config);
+          expect(await offersOf(cluster)).toEqual(cluster.members.map(() => offer));
         });
-      }
-    }
-    if (options.only !== 'ends') {
-      for (const [scenario, offer] of Object.entries(OFFERS)) {
-        run(`${scenario}: each member says what its channel offers`, { timeout: LOOK_MS }, async () => {
-          await using(make, scenario, async ({ config }) => {
-            const cluster = requireCluster(config);
-            expect(await offersOf(cluster)).toEqual(cluster.members.map(() => offer));
-          });
+      },
+    );
+  });
+}
+
+export function testRepairs(name: string, make: MakeCluster, repairs = REPAIRS): void {
+  describe(`${name}: the cluster contract`, () => {
+    test.each(repairs)('$scenario is brought back in step by $strategy', async (repair) => {
+      await using(make, repair.scenario, async ({ config }) => {
+        const { strategy, end, after } = await repairCluster(config, repair);
+        expect({ strategy, end, after }).toEqual({
+          strategy: repair.strategy,
+          end: 'succeeded',
+          after: repair.after ?? ['in-step'],
         });
-      }
-    }
-    if (options.only !== 'looks') {
-      for (const repair of REPAIRS) {
-        run(`${repair.scenario} is brought back in step by ${repair.strategy}`, { timeout: REPAIR_MS }, async () => {
-          await using(make, repair.scenario, async ({ config }) => {
-            const { strategy, end, after } = await repairCluster(config, repair);
-            expect({ strategy, end, after }).toEqual({
-              strategy: repair.strategy,
-              end: 'succeeded',
-              after: repair.after ?? ['in-step'],
-            });
-          });
-        });
-      }
-    }
+      });
+    });
   });
 }
 
@@ -105,15 +103,12 @@ export function requireCluster(config: string): ClusterConfig {
 }
 
 /** What the last look said: the expected, or that which stayed different. */
-async function lookUntil(cluster: ClusterConfig, expected: Expected): Promise<Expected> {
-  const parts = { clock: createClock(), timers: createTimers(), log: SILENT };
-  const transport = createSshTransport(parts);
-  const prober = createProber({ ...parts, transport, ids: createIds(), releases: releaseTable, patterns: logPatterns });
-  try {
-    for (let look = 1; ; look += 1) {
-      const observation = await prober.probe(cluster);
-      const diagnosis = diagnose(observation, releaseTable);
-      const planned = planRecovery({
+async function lookUntil(prober: Prober, cluster: ClusterConfig, expected: Expected): Promise<Expected> {
+  for (let look = 1; ; look += 1) {
+    const observation = await prober.probe(cluster);
+    const diagnosis = diagnose(observation, releaseTable);
+    const planned = planRecovery(
+      {
         cluster,
         observation,
         diagnosis,
@@ -122,18 +117,17 @@ async function lookUntil(cluster: ClusterConfig, expected: Expected): Promise<Ex
         instances: 'keep',
         confirmStop: null,
         run: null,
-      });
-      const seen: Expected = {
-        findings: diagnosis.findings.map(({ kind, members }) => [kind, ...members]),
-        plan:
-          planned.kind === 'refusal'
-            ? planned.refusal.reasons.map(({ code }) => code)
-            : { strategy: planned.plan.strategy, stages: planned.plan.stages.map(({ steps }) => stageText(steps)) },
-      };
-      if (look === LOOKS || JSON.stringify(seen) === JSON.stringify(expected)) return seen;
-    }
-  } finally {
-    await transport.close();
+      },
+      VERBS,
+    );
+    const seen: Expected = {
+      findings: diagnosis.findings.map(({ kind, members }) => [kind, ...members]),
+      plan:
+        planned.kind === 'refusal'
+          ? planned.reasons.map(({ code }) => code)
+          : { strategy: planned.plan.strategy, stages: planned.plan.stages.map(({ steps }) => stageText(steps)) },
+    };
+    if (look === LOOKS || JSON.stringify(seen) === JSON.stringify(expected)) return seen;
   }
 }
 
@@ -149,7 +143,7 @@ interface Repaired {
 }
 
 /** As people do it: alice asks, bob approves, alice looks again. A plan that was drafted on a blurred look is asked for again. */
-async function repairCluster(config: string, repair: Repair): Promise<Repaired> {
+export async function repairCluster(config: string, repair: Repair): Promise<Repaired> {
   const cluster = requireCluster(config);
   const dataDir = mkdtempSync(join(tmpdir(), 'lockstep-contract-'));
   const said: Data[] = [];

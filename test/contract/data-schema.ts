@@ -3,12 +3,12 @@
  * from the types, so that a slip in either shows. Held against everything that tests see printed.
  */
 import { z } from 'zod';
-import { FINDING_KINDS } from '../../src/domain/finding.ts';
-import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident.ts';
-import { REFUSAL_CODES, STRATEGIES } from '../../src/domain/plan.ts';
-import { PROBLEM_CODES } from '../../src/domain/problem.ts';
-import { RUN_STATES, STEP_STATES } from '../../src/domain/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline.ts';
+import { FINDING_KINDS } from '../../src/domain/finding/finding.ts';
+import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
+import { REFUSAL_CODES, STRATEGIES } from '../../src/domain/plan/plan.ts';
+import { PROBLEM_CODES } from '../../src/domain/base/problem.ts';
+import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
+import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 
 const text = z.string().min(1);
 const at = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
@@ -84,6 +84,7 @@ const plan = z.strictObject({
   strategy,
   digest: z.string().regex(/^[0-9a-f]{64}$/),
   expiresAt: at.nullable(),
+  startsAt: at.nullable(),
   recommended: z.boolean(),
   alternatives: z.array(z.strictObject({ strategy, possible: z.boolean(), why: text })),
   steps: z
@@ -114,6 +115,7 @@ const runFields = { run: runId, cluster: text, strategy, state: z.enum(RUN_STATE
 const run = z.strictObject({
   kind: z.literal('run'),
   ...runFields,
+  startsAt: at.nullable(),
   steps: z.array(z.strictObject({ id: text, member: text, state: z.enum(STEP_STATES) })).min(1),
   backups: z
     .array(

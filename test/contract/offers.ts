@@ -3,10 +3,10 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
-import type { ClusterConfig } from '../../src/domain/cluster.ts';
-import type { OfferAnswer } from '../../src/domain/offer.ts';
+import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
+import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
 import { createOfferReader } from '../../src/probe/offers.ts';
-import { SILENT } from '../support/engine.ts';
+import { SILENT } from '../support/silent-log.ts';
 
 /** On a busy machine one does not answer in time: it is asked again, as the watch asks again. */
 const TRIES = 4;

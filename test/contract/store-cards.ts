@@ -19,6 +19,7 @@ export function cardContract(get: () => Store): void {
       deliveredRevision: 0,
       attempts: 0,
       notBefore: 0,
+      lastFailure: null,
     });
     expect(await get().findCard('c1')).toEqual(added);
     expect(await get().dueCards(T0)).toEqual([added]);
@@ -59,12 +60,12 @@ export function cardContract(get: () => Store): void {
     await get().addCard(aCard('c1'));
     await get().recordDeliveryFailure({ card: 'c1', notBefore: T0 + 500, gone: false, reason: '429' });
     await get().recordDeliveryFailure({ card: 'c1', notBefore: T0 + 900, gone: false, reason: '429' });
-    expect(await get().findCard('c1')).toMatchObject({ attempts: 2, notBefore: T0 + 900 });
+    expect(await get().findCard('c1')).toMatchObject({ attempts: 2, notBefore: T0 + 900, lastFailure: '429' });
     expect(await get().dueCards(T0 + 899)).toEqual([]);
     expect(await get().pendingCards()).toBe(1);
     expect(await get().dueCards(T0 + 900)).toHaveLength(1);
     await get().recordDelivery({ card: 'c1', revision: 1, externalId: 'x1' });
-    expect(await get().findCard('c1')).toMatchObject({ attempts: 0, notBefore: 0 });
+    expect(await get().findCard('c1')).toMatchObject({ attempts: 0, notBefore: 0, lastFailure: null });
   });
 
   test('a card whose place is gone is never due again', async () => {

@@ -72,7 +72,7 @@ export function decisionContract(get: () => Store): void {
     const decided = await click('console:bob', { required: 2, decision: 'reject', reason: 'not now' });
     expect(decided).toMatchObject({
       kind: 'decided',
-      run: { state: 'rejected', explanation: 'not now', endedAt: T0 + 1000 },
+      run: { state: 'rejected', explanation: [{ code: 'reason', text: 'not now' }], endedAt: T0 + 1000 },
     });
     expect((await click('slack:U1')).kind).toBe('not-pending');
     expect(await get().findActiveRun(aRun().cluster)).toBeNull();

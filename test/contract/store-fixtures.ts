@@ -1,9 +1,9 @@
 /** Small valid values for tests of anything that keeps runs: a plan with one stage on two members, its run, entries and cards. */
-import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/ids.ts';
-import { newRun } from '../../src/domain/new-run.ts';
-import type { Plan, PlanStep } from '../../src/domain/plan.ts';
-import type { ApprovalRecord, Run } from '../../src/domain/run.ts';
-import type { NewTimelineEntry } from '../../src/domain/timeline.ts';
+import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import { newRun } from '../../src/domain/run/new-run.ts';
+import type { Plan, PlanStep } from '../../src/domain/plan/plan.ts';
+import type { ApprovalRecord, Run } from '../../src/domain/run/run.ts';
+import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { Address } from '../../src/ports/chat.ts';
 import type { ActionRecord, DraftRun, NewCard } from '../../src/ports/store.ts';
 
@@ -41,7 +41,6 @@ function planFor(run: RunId): Plan {
     irreversible: [],
     rollback: 'nothing to undo',
     warnings: [],
-    fingerprint: 'f'.repeat(64),
   };
 }
 

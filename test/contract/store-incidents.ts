@@ -1,9 +1,10 @@
 /** The store's contract: one open incident per cluster, its changes, its cards and runs, and the entries that belong to it. */
 import { expect, test } from 'vitest';
-import { requireIncidentId } from '../../src/domain/ids.ts';
-import { verifyChain } from '../../src/domain/timeline-chain.ts';
+import { requireIncidentId } from '../../src/domain/base/ids.ts';
+import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import type { OpenIncident, Store } from '../../src/ports/store.ts';
 import { aCard, ADDRESS, aDraft, anEntry, aRun, M1, M2, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts';
+import { because } from '../support/why.ts';
 
 const GRACE = 1_800_000;
 const I_A = requireIncidentId('iaaaaaa');
@@ -79,6 +80,26 @@ export function incidentContract(get: () => Store): void {
     await expect(get().changeIncident({ incident: I_B, change: { kind: 'acknowledge' }, moment: BOB })).rejects.toThrow(
       I_B,
     );
+  });
+
+  test('harm after it was over opens the incident again, under the name of what is wrong now', async () => {
+    const origin = 'recover' as const;
+    await get().openIncident(anOpening({ origin }));
+    const mitigate = { kind: 'mitigate', why: null } as const;
+    await get().changeIncident({ incident: I_A, change: mitigate, moment: BOB });
+    const planned = await get().openIncident(anOpening({ id: I_B, origin, severity: 'minor', title: 'in step' }));
+    expect(planned).toMatchObject({ kind: 'joined', incident: { state: 'mitigated', title: 'no member answers' } });
+    const down = await get().openIncident(anOpening({ id: I_B, origin, title: 'all crash-loop' }));
+    const now = { id: I_A, state: 'open', title: 'all crash-loop', mitigated: null, reopens: 1 };
+    expect(down).toMatchObject({ kind: 'reopened', incident: now });
+    expect(await get().findIncident(I_A)).toEqual(down.incident);
+    expect((await get().listTimeline({})).at(-1)?.text).toContain('all crash-loop');
+
+    await get().changeIncident({ incident: I_A, change: { kind: 'resolve', summary: null }, moment: BOB });
+    await get().openIncident(anOpening({ id: I_B, opened: { at: BOB.at + 2 * GRACE, by: 'alice' } }));
+    await get().changeIncident({ incident: I_B, change: mitigate, moment: BOB });
+    const named = await get().openIncident(anOpening({ id: I_A, origin, title: 'all crash-loop' }));
+    expect(named).toMatchObject({ kind: 'reopened', incident: { id: I_B, title: 'no member answers' } });
   });
 
   test('trouble within the grace time opens the last one again; after it a new one is opened', async () => {
@@ -162,12 +183,15 @@ export function incidentContract(get: () => Store): void {
     const other = (id: string) => aDraft(aRun({ id: id as never, cluster: OTHER, state: 'succeeded' }));
     await get().draftRun(other('rsucces'));
     await get().draftRun(aDraft(aRun({ state: 'running' })));
-    const undoes = { run: 'rsucces' as never, explanation: 'undone', entries: [anEntry('it is rolled back')] };
+    const undoes = { run: 'rsucces' as never, explanation: because('undone'), entries: [anEntry('it is rolled back')] };
     const change = { run: RUN_A, at: T0 + 9, explanation: null, entries: [anEntry('done')] };
     await get().changeState({ ...change, from: ['paused'], to: 'aborted', undoes });
     expect((await get().findRun('rsucces' as never))?.state).toBe('succeeded');
     await get().changeState({ ...change, from: ['running'], to: 'succeeded', undoes });
-    expect(await get().findRun('rsucces' as never)).toMatchObject({ state: 'rolled-back', explanation: 'undone' });
+    expect(await get().findRun('rsucces' as never)).toMatchObject({
+      state: 'rolled-back',
+      explanation: because('undone'),
+    });
     expect((await get().listTimeline({})).slice(-2).map(({ text }) => text)).toEqual(['it is rolled back', 'done']);
     await get().draftRun(aDraft(aRun({ id: 'rbbbbbb' as never, state: 'running' })));
     await get().changeState({ ...change, run: 'rbbbbbb' as never, from: ['running'], to: 'succeeded', undoes });

@@ -1,7 +1,7 @@
 /** The store's contract: drafting, listing, state changes, steps, abort. */
 import { expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
-import type { Run } from '../../src/domain/run.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import type { StateChange, StepChange, Store } from '../../src/ports/store.ts';
 import {
   aCard,
@@ -18,6 +18,7 @@ import {
   STEP,
   T0,
 } from './store-fixtures.ts';
+import { because } from '../support/why.ts';
 
 function toState(changes: Partial<StateChange>): StateChange {
   return { run: RUN_A, from: ['approved'], to: 'running', at: T0 + 5000, explanation: null, entries: [], ...changes };
@@ -37,7 +38,15 @@ async function start(store: Store): Promise<void> {
 const INTENT = { run: RUN_A, step: STEP, member: M1, at: T0 + 6000, entries: [] };
 
 function outcome(changes: Partial<StepChange>): StepChange {
-  return { ...INTENT, state: 'done', at: T0 + 7000, exitCode: 0, note: 'stopped', output: 'ok\n', ...changes };
+  return {
+    ...INTENT,
+    state: 'done',
+    at: T0 + 7000,
+    exitCode: 0,
+    note: { code: 'answer', status: 'stopped', values: {} },
+    output: 'ok\n',
+    ...changes,
+  };
 }
 
 export function runContract(get: () => Store): void {
@@ -76,7 +85,7 @@ export function runContract(get: () => Store): void {
   test('another cluster has its own run, and an ended run makes room', async () => {
     await get().draftRun(aDraft());
     expect((await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })))).ok).toBe(true);
-    await get().changeState(toState({ from: ['awaiting-approval'], to: 'superseded' }));
+    await get().changeState(toState({ from: ['awaiting-approval'], to: 'rejected' }));
     expect((await get().draftRun(aDraft(aRun({ id: requireRunId('rcccccc') })))).ok).toBe(true);
   });
 
@@ -91,13 +100,13 @@ export function runContract(get: () => Store): void {
   test('runs are listed newest first, by cluster, by state, up to a limit', async () => {
     await get().draftRun(aDraft(aRun({ id: RUN_A, createdAt: T0 })));
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER, createdAt: T0 + 1 })));
-    await get().changeState(toState({ from: ['awaiting-approval'], to: 'superseded' }));
+    await get().changeState(toState({ from: ['awaiting-approval'], to: 'rejected' }));
     const ids = async (query: Parameters<Store['listRuns']>[0]) => (await get().listRuns(query)).map((run) => run.id);
     expect(await ids({})).toEqual([RUN_B, RUN_A]);
     expect(await ids({ limit: 1 })).toEqual([RUN_B]);
     expect(await ids({ cluster: PROD })).toEqual([RUN_A]);
     expect(await ids({ states: ['awaiting-approval'] })).toEqual([RUN_B]);
-    expect(await ids({ states: ['awaiting-approval', 'superseded'] })).toEqual([RUN_B, RUN_A]);
+    expect(await ids({ states: ['awaiting-approval', 'rejected'] })).toEqual([RUN_B, RUN_A]);
     expect(await ids({ states: [] })).toEqual([]);
     expect(await ids({ cluster: PROD, states: ['awaiting-approval'] })).toEqual([]);
   });
@@ -126,10 +135,13 @@ export function runContract(get: () => Store): void {
       from: ['running'],
       to: 'paused',
       at: T0 + 6000,
-      explanation: 'Look.',
+      explanation: because('Look.'),
       actions: [anAction('t')],
     });
-    expect(await get().changeState(pause)).toMatchObject({ ok: true, value: { explanation: 'Look.', endedAt: null } });
+    expect(await get().changeState(pause)).toMatchObject({
+      ok: true,
+      value: { explanation: because('Look.'), endedAt: null },
+    });
     expect((await get().findAction('t'))?.run).toBe(RUN_A);
     const resumed = await get().changeState(toState({ from: ['paused'], at: T0 + 7000, countResume: true }));
     expect(resumed).toMatchObject({ ok: true, value: { startedAt: T0 + 5000, explanation: null, resumes: 1 } });
@@ -171,12 +183,14 @@ export function runContract(get: () => Store): void {
   test('an outcome keeps what came back; a new intent clears it', async () => {
     await start(get());
     await get().recordIntent(INTENT);
-    const run = await get().recordOutcome(outcome({ state: 'unknown', exitCode: null, note: 'lost', output: null }));
+    const run = await get().recordOutcome(
+      outcome({ state: 'unknown', exitCode: null, note: { code: 'connection-lost' }, output: null }),
+    );
     expect(run.steps[0]).toMatchObject({
       state: 'unknown',
       endedAt: T0 + 7000,
       exitCode: null,
-      note: 'lost',
+      note: { code: 'connection-lost' },
       output: null,
     });
     const again = await get().recordIntent({ ...INTENT, at: T0 + 8000 });
@@ -196,6 +210,24 @@ export function runContract(get: () => Store): void {
       attempts: 2,
     });
     expect(await get().findRun(RUN_A)).toEqual(done);
+  });
+
+  test('on whose word a step is done stays with it until it is sent again', async () => {
+    await start(get());
+    await get().recordIntent(INTENT);
+    await get().recordOutcome(outcome({ takenBy: 'bob' }));
+    expect((await get().findRun(RUN_A))?.steps[0]).toMatchObject({ state: 'done', takenBy: 'bob' });
+    await get().recordIntent({ ...INTENT, at: T0 + 8000 });
+    await get().recordOutcome(outcome({ at: T0 + 9000 }));
+    expect((await get().findRun(RUN_A))?.steps[0]).not.toHaveProperty('takenBy');
+  });
+
+  test('a run that was accepted has ended, makes room for the next, and can be undone', async () => {
+    await start(get());
+    await get().changeState(toState({ from: ['running'], to: 'accepted', at: T0 + 8000 }));
+    expect(await get().findRun(RUN_A)).toMatchObject({ state: 'accepted', endedAt: T0 + 8000 });
+    expect(await get().findActiveRun(PROD)).toBeNull();
+    expect((await get().changeState(toState({ from: ['accepted'], to: 'rolled-back' }))).ok).toBe(true);
   });
 
   test('no intent is recorded for a run that is not running, nor for a step that is not in it', async () => {
@@ -225,8 +257,8 @@ export function runContract(get: () => Store): void {
     const texts = (await get().listTimeline({})).map((entry) => entry.text);
     expect(texts.filter((text) => text.startsWith('abort'))).toEqual(['abort console:bob']);
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
-    await get().changeState(toState({ run: RUN_B, from: ['awaiting-approval'], to: 'superseded' }));
+    await get().changeState(toState({ run: RUN_B, from: ['awaiting-approval'], to: 'rejected' }));
     const late = await get().requestAbort({ run: RUN_B, by: 'console:bob', at: T0, entries: [anEntry('late')] });
-    expect(late).toMatchObject({ state: 'superseded', abortRequestedBy: null });
+    expect(late).toMatchObject({ state: 'rejected', abortRequestedBy: null });
   });
 }

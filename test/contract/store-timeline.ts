@@ -1,6 +1,6 @@
 /** The store's contract: the chained timeline, delivery ids, small facts. */
 import { expect, test } from 'vitest';
-import { GENESIS_HASH, verifyChain } from '../../src/domain/timeline-chain.ts';
+import { GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aDraft, anEntry, M1, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts';
 
@@ -48,6 +48,11 @@ export function timelineContract(get: () => Store): void {
     expect(await texts({ cluster: OTHER, run: RUN_A })).toEqual([]);
     expect(await texts({ limit: 2 })).toEqual(['c', 'd']);
     expect(await texts({ cluster: PROD, limit: 1 })).toEqual(['c']);
+    expect(await texts({ cluster: null })).toEqual(['d']);
+    expect(await texts({ until: 3, limit: 2 })).toEqual(['b', 'c']);
+    expect(await texts({ kind: 'member-state' })).toEqual([]);
+    const counts = [{}, { cluster: PROD }, { cluster: null }, { run: RUN_A }, { cluster: PROD, until: 2 }];
+    expect(await Promise.all(counts.map((query) => get().countTimeline(query)))).toEqual([4, 2, 1, 1, 1]);
   });
 
   test('a delivery id is claimed once within a day', async () => {

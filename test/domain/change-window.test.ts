@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { describeWindow, isWithin } from '../../src/domain/change-window.ts';
-import type { ChangeWindow } from '../../src/domain/cluster.ts';
+import { isWithin, nextOpening } from '../../src/domain/policy/change-window.ts';
+import type { ChangeWindow } from '../../src/domain/facts/cluster.ts';
+import { accessWords } from '../../src/words/access.ts';
 
 const night: ChangeWindow = { days: ['mon', 'fri'], from: '22:00', to: '02:00', timezone: 'UTC' };
 const berlin: ChangeWindow = { days: ['sun'], from: '01:00', to: '05:00', timezone: 'Europe/Berlin' };
@@ -35,5 +36,25 @@ test('a time zone that does not exist is an error, not an open window', () => {
 });
 
 test('a window in words has its days, its times and the zone that they are of', () => {
-  expect(describeWindow(night)).toBe('mon, fri from 22:00 to 02:00 (UTC)');
+  expect(accessWords({ of: 'window', cluster: 'prod', window: night })).toBe(
+    'Cluster prod may only be changed mon, fri from 22:00 to 02:00 (UTC).',
+  );
+});
+
+test.each<[string, ChangeWindow, string, string | null]>([
+  ['later on the same day', night, '2026-11-23T04:40:30Z', '2026-11-23T22:00:00Z'],
+  ['over the days that are not listed', night, '2026-11-24T02:00:00Z', '2026-11-27T22:00:00Z'],
+  ['a week ahead', berlin, '2026-11-29T04:00:00Z', '2026-12-06T00:00:00Z'],
+  ['after the clocks went forward', berlin, '2026-03-28T12:00:00Z', '2026-03-29T00:00:00Z'],
+  ['after the clocks went back', berlin, '2026-10-24T12:00:00Z', '2026-10-24T23:00:00Z'],
+  [
+    'in the hour that the clocks leave out, with the next one',
+    { ...berlin, from: '02:30' },
+    '2026-03-28T12:00:00Z',
+    '2026-03-29T01:30:00Z',
+  ],
+  ['not while it is open', night, '2026-11-23T23:00:00Z', null],
+])('its next opening: %s', (_name, window, now, expected) => {
+  const at = nextOpening(window, Date.parse(now));
+  expect(at === null ? null : new Date(at).toISOString()).toBe(expected?.replace('Z', '.000Z') ?? null);
 });

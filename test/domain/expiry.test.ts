@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { expiryEntry } from '../../src/domain/expiry.ts';
-import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/ids.ts';
+import { expiryEntry } from '../../src/domain/run/expiry.ts';
+import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/base/ids.ts';
+import { entryInWords } from '../../src/words/entries.ts';
 
 test('an approval that nobody gave is recorded at the moment it expired, with its run and incident', () => {
   const [cluster, run, incident] = [requireClusterName('prod'), requireRunId('r000001'), requireIncidentId('i000001')];
-  expect(expiryEntry({ id: run, cluster, incident, expiresAt: 77 })).toEqual({
+  expect(entryInWords(expiryEntry({ id: run, cluster, incident, expiresAt: 77 }))).toEqual({
     happenedAt: 77,
     kind: 'expired',
     cluster,
@@ -14,5 +15,6 @@ test('an approval that nobody gave is recorded at the moment it expired, with it
     actor: 'lockstep',
     text: 'r000001 expired: nobody approved it in time. Nothing was changed.',
     evidence: null,
+    says: [{ code: 'expired', run }],
   });
 });

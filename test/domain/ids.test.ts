@@ -7,7 +7,7 @@ import {
   requireMemberName,
   requireRunId,
   type RunId,
-} from '../../src/domain/ids.ts';
+} from '../../src/domain/base/ids.ts';
 
 const LONGEST = `a${'b'.repeat(61)}c`;
 const REQUIRE = {
@@ -18,15 +18,29 @@ const REQUIRE = {
 } as const;
 type What = keyof typeof REQUIRE;
 
-describe.each<What>(['cluster name', 'member name'])('a %s', (what) => {
-  test.each(['a', 'Z', '7', 'm1', 'lxd-01.example.net', 'A-b.C', LONGEST])('may be %s', (text) => {
-    expect(REQUIRE[what](text)).toBe(text);
+describe('a cluster name', () => {
+  test.each(['a', 'Z', '7', 'm1', 'lxd-01.example.net', 'A-b.C', 'prod_eu', LONGEST])('may be %s', (text) => {
+    expect(requireClusterName(text)).toBe(text);
   });
 
-  test.each(['', '-a', 'a-', '.a', 'a.', 'a b', 'a_b', 'a/b', 'a\n', '\na', 'ü', 'a$b', "a'b", `${LONGEST}d`])(
+  test.each(['', '-a', 'a-', '.a', 'a.', 'a b', 'a/b', 'a\n', '\na', 'ü', 'a$b', "a'b", `${LONGEST}d`])(
     'is not %j',
     (text) => {
-      expect(() => REQUIRE[what](text)).toThrow(`not a ${what}: ${JSON.stringify(text)}`);
+      expect(() => requireClusterName(text)).toThrow(`not a cluster name: ${JSON.stringify(text)}`);
+    },
+  );
+});
+
+/** LXD takes nearly everything: what it refuses, and what can't be seen on a card, is no name. */
+describe('a member name', () => {
+  test.each(['a', 'm1', 'lxd_node_1', 'lxd-01.example.net', 'a b', 'ü', '-a', 'a.', 'nones'])('may be %s', (text) => {
+    expect(requireMemberName(text)).toBe(text);
+  });
+
+  test.each(['', ' a', 'a ', '@a', 'none', 'a\n', '\na', 'a\u200bb', 'a\u2028b', 'a'.repeat(256)])(
+    'is not %j',
+    (text) => {
+      expect(() => requireMemberName(text)).toThrow(`not a member name: ${JSON.stringify(text)}`);
     },
   );
 });

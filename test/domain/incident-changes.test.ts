@@ -1,7 +1,7 @@
 /** Which change may follow which state of an incident, what it leaves in it, and the sentence that each writes down. */
 import { describe, expect, test } from 'vitest';
-import { requireClusterName, requireIncidentId } from '../../src/domain/ids.ts';
-import { applyChange, type Changed, type IncidentChange } from '../../src/domain/incident-machine.ts';
+import { requireClusterName, requireIncidentId } from '../../src/domain/base/ids.ts';
+import { applyChange, type Changed, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
 import {
   INCIDENT_STATES,
   incidentEntry,
@@ -12,7 +12,8 @@ import {
   REOPEN_GRACE_MS,
   withLeadUp,
   type Incident,
-} from '../../src/domain/incident.ts';
+} from '../../src/domain/incident/incident.ts';
+import { entryInWords } from '../../src/words/entries.ts';
 
 const NOON = { at: 43_200_000, by: 'bob' };
 
@@ -44,6 +45,7 @@ describe('a change of an incident', () => {
     [{ kind: 'resolve', summary: null }, 'open, acknowledged, mitigated'],
     [{ kind: 'reopen', why: null }, 'mitigated, resolved'],
     [{ kind: 'lead', who: 'carol' }, 'open, acknowledged, mitigated'],
+    [{ kind: 'worsen', severity: 'critical', why: 'nobody serves' }, 'open, acknowledged'],
   ])('%o may be made of one that is %s', (change, states) => {
     const answers = INCIDENT_STATES.map((state) => [state, applyChange(incident({ state }), change, NOON)] as const);
     expect(answers.flatMap(([state, { ok }]) => (ok ? [state] : [])).join(', ')).toBe(states);
@@ -67,7 +69,7 @@ describe('a change of an incident', () => {
     [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol leads iaaaaaa.'],
   ])('%o writes one sentence', (change, from, expected) => {
     const { entry } = changed(from, change);
-    expect(`${entry.kind}: ${entry.text}`).toBe(expected);
+    expect(`${entry.kind}: ${entryInWords(entry).text}`).toBe(expected);
     expect(entry).toMatchObject({ happenedAt: NOON.at, actor: 'bob', cluster: 'prod', incident: 'iaaaaaa', run: null });
   });
 
@@ -122,21 +124,22 @@ describe('an incident', () => {
 
 describe('the entries of its life', () => {
   test('name it, its cluster, the moment and who did it', () => {
-    expect(incidentEntry(incident(), 'note', NOON, 'A word.')).toEqual({
+    const says = { code: 'incident-lead', incident: incident().id, who: 'carol' } as const;
+    expect(incidentEntry(incident(), NOON, says)).toEqual({
       happenedAt: NOON.at,
-      kind: 'note',
+      kind: 'incident-lead',
       cluster: 'prod',
       run: null,
       incident: 'iaaaaaa',
       member: null,
       actor: 'bob',
-      text: 'A word.',
+      says,
       evidence: null,
     });
   });
 
   test('the first says how bad it is and what, and takes in what led to it', () => {
-    const entry = openedEntry(incident(), [4, 7]);
+    const entry = entryInWords(openedEntry(incident(), [4, 7]));
     expect(entry).toMatchObject({
       kind: 'incident-opened',
       happenedAt: 0,
@@ -148,7 +151,7 @@ describe('the entries of its life', () => {
 
   test('nothing that led to it is no list at all', () => {
     expect(Object.keys(openedEntry(incident(), []))).not.toContain('includes');
-    const plain = incidentEntry(incident(), 'note', NOON, 'x');
+    const plain = openedEntry(incident(), []);
     expect(withLeadUp(plain, [])).toBe(plain);
     expect(withLeadUp(plain, [3])).toEqual({ ...plain, includes: [3] });
   });

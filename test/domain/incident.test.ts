@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireClusterName, requireIncidentId } from '../../src/domain/ids.ts';
-import { applyChange, INCIDENT_CHANGES, type IncidentChange } from '../../src/domain/incident-machine.ts';
-import { isWithinGrace, newIncident, type Incident } from '../../src/domain/incident.ts';
+import { requireClusterName, requireIncidentId } from '../../src/domain/base/ids.ts';
+import { applyChange, INCIDENT_CHANGES, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
+import { isWithinGrace, newIncident, type Incident } from '../../src/domain/incident/incident.ts';
 
 const NEW = newIncident({
   id: requireIncidentId('iaaaaaa'),

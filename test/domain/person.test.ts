@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describePerson, principalOf } from '../../src/domain/person.ts';
+import { describePerson, principalOf } from '../../src/domain/policy/person.ts';
 import { aPerson } from '../support/cluster.ts';
 
 test('a person is named by platform and id in the configuration', () => {

@@ -1,13 +1,14 @@
 /** What a person is told who may not: every sentence. */
 import { expect, test } from 'vitest';
-import { authorise, checkChangeWindow, missingReason, type PolicyAction } from '../../src/domain/policy.ts';
+import { authorise, checkChangeWindow, missingReason, type PolicyAction } from '../../src/domain/policy/policy.ts';
+import { accessReason, accessWords } from '../../src/words/access.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
 function told(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {
   const question = { person: aPerson(principal), action, cluster: aCluster(options), requestedBy: 'console:bob' };
   const verdict = authorise(question);
   if (verdict.allowed) return 'allowed';
-  const { text, named } = verdict.reason;
+  const { text, named } = accessReason(verdict.reason);
   return named === undefined ? text : `${text} [${named.join(' ')}]`;
 }
 
@@ -51,19 +52,24 @@ test.each<[string, PolicyAction, ClusterOptions, string]>([
 });
 
 test('an approval of what takes break-glass without a reason is told what it takes', () => {
-  expect(missingReason('unblock-dead-row', null)).toEqual({
+  expect(missingReason({ strategy: 'unblock-dead-row' }, null)).toEqual({
     code: 'break-glass-required',
-    text: 'Approving unblock-dead-row takes break-glass, with a reason in words; it is recorded under your name.',
+    says: { of: 'takes-glass', what: 'unblock-dead-row' },
   });
-  expect(missingReason('sql-live', ' ')).not.toBeNull();
-  expect(missingReason('sql-live', null)).toBeNull();
+  expect(accessWords({ of: 'takes-glass', what: 'unblock-dead-row' })).toBe(
+    'Approving unblock-dead-row takes break-glass, with a reason in words; it is recorded under your name.',
+  );
+  expect(missingReason({ strategy: 'sql-live' }, ' ')).not.toBeNull();
+  expect(missingReason({ strategy: 'sql-live' }, null)).toBeNull();
 });
 
 test('outside the change window it is said when the cluster may be changed', () => {
   const changeWindow = { days: ['tue', 'sat'], from: '09:00', to: '12:30', timezone: 'Europe/Vienna' } as const;
   const refusal = checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 23, 4));
   expect(refusal?.code).toBe('outside-change-window');
-  expect(refusal?.text).toMatch(/^Cluster prod may only be changed .*09:00.*12:30.*Europe\/Vienna.*\.$/);
+  expect(refusal && accessWords(refusal.says)).toMatch(
+    /^Cluster prod may only be changed .*09:00.*12:30.*Europe\/Vienna.*\.$/,
+  );
   expect(checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 24, 9))).toBeNull();
   expect(checkChangeWindow(aCluster(), 0)).toBeNull();
 });

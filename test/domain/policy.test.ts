@@ -6,7 +6,7 @@ import {
   isExpired,
   missingReason,
   type PolicyAction,
-} from '../../src/domain/policy.ts';
+} from '../../src/domain/policy/policy.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
 function ask(principal: string, action: PolicyAction, options: ClusterOptions = {}, groups: readonly string[] = []) {
@@ -98,13 +98,13 @@ describe('policy', () => {
   });
 
   test('some plans take break-glass and nothing else, and never without words', () => {
-    expect(approvalAction('patch-in-place', null)).toBe('approve');
-    expect(approvalAction('patch-in-place', 'now')).toBe('break-glass');
-    expect(approvalAction('unblock-dead-row', null)).toBe('break-glass');
-    expect(missingReason('patch-in-place', null)).toBeNull();
-    expect(missingReason('patch-in-place', ' ')?.code).toBe('break-glass-required');
-    expect(missingReason('unblock-dead-row', null)?.code).toBe('break-glass-required');
-    expect(missingReason('unblock-dead-row', 'it burnt')).toBeNull();
+    expect(approvalAction({ strategy: 'patch-in-place' }, null)).toBe('approve');
+    expect(approvalAction({ strategy: 'patch-in-place' }, 'now')).toBe('break-glass');
+    expect(approvalAction({ strategy: 'unblock-dead-row' }, null)).toBe('break-glass');
+    expect(missingReason({ strategy: 'patch-in-place' }, null)).toBeNull();
+    expect(missingReason({ strategy: 'patch-in-place' }, ' ')?.code).toBe('break-glass-required');
+    expect(missingReason({ strategy: 'unblock-dead-row' }, null)?.code).toBe('break-glass-required');
+    expect(missingReason({ strategy: 'unblock-dead-row' }, 'it burnt')).toBeNull();
   });
 
   test('an approval expires at its moment, and only while it is pending', () => {
@@ -118,7 +118,11 @@ describe('policy', () => {
     expect(checkChangeWindow(cluster, Date.parse('2026-11-23T02:00:00Z'))).toBeNull();
     const refusal = checkChangeWindow(cluster, Date.parse('2026-11-23T06:00:00Z'));
     expect(refusal?.code).toBe('outside-change-window');
-    expect(refusal?.text).toContain('mon from 01:00 to 05:00 (UTC)');
+    expect(refusal?.says).toEqual({
+      of: 'window',
+      cluster: 'prod',
+      window: { days: ['mon'], from: '01:00', to: '05:00', timezone: 'UTC' },
+    });
     expect(checkChangeWindow(aCluster(), 0)).toBeNull();
   });
 });

@@ -6,8 +6,8 @@ import {
   statesBefore,
   transitionRun,
   transitionStep,
-} from '../../src/domain/run-machine.ts';
-import { isEnded, RUN_STATES, STEP_STATES, type RunState } from '../../src/domain/run.ts';
+} from '../../src/domain/run/run-machine.ts';
+import { isEnded, RUN_STATES, STEP_STATES, type RunState } from '../../src/domain/run/run.ts';
 
 const anyRunState = fc.constantFrom(...RUN_STATES);
 
@@ -66,12 +66,13 @@ describe('the run machine', () => {
   });
 
   test.each([
-    ['drafted', ['awaiting-approval', 'superseded']],
-    ['awaiting-approval', ['approved', 'aborted', 'rejected', 'expired', 'superseded']],
+    ['drafted', ['awaiting-approval']],
+    ['awaiting-approval', ['approved', 'aborted', 'rejected', 'expired']],
     ['approved', ['running', 'aborted', 'expired', 'stale']],
-    ['running', ['running', 'paused', 'succeeded', 'failed', 'aborted']],
-    ['paused', ['running', 'succeeded', 'aborted']],
+    ['running', ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted']],
+    ['paused', ['running', 'accepted', 'aborted']],
     ['succeeded', ['rolled-back']],
+    ['accepted', ['rolled-back']],
     ['aborted', ['rolled-back']],
     ['failed', []],
     ['rolled-back', []],

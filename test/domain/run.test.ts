@@ -1,7 +1,14 @@
 /** Which steps a person has to give a verdict on, and whether a verdict has something to be about. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/ids.ts';
-import { isEnded, openSteps, RUN_STATES, takesVerdict, type StepRecord, type StepState } from '../../src/domain/run.ts';
+import { requireMemberName } from '../../src/domain/base/ids.ts';
+import {
+  isEnded,
+  openSteps,
+  RUN_STATES,
+  takesVerdict,
+  type StepRecord,
+  type StepState,
+} from '../../src/domain/run/run.ts';
 
 type Step = readonly [id: string, member: string, state: StepState];
 
@@ -10,9 +17,10 @@ function stepsOf(...steps: readonly Step[]): { readonly steps: readonly StepReco
   return { steps: steps.map(([id, member, state]) => ({ ...blank, id, member: requireMemberName(member), state })) };
 }
 
-test('a run has ended in eight of its states', () => {
+test('a run has ended in nine of its states', () => {
   expect(RUN_STATES.filter(isEnded)).toEqual([
     'succeeded',
+    'accepted',
     'failed',
     'rolled-back',
     'aborted',
@@ -77,5 +85,19 @@ describe('a verdict', () => {
     expect(takesVerdict(oneOpen(), done)).toBe(true);
     expect(takesVerdict(allDone(), done)).toBe(true);
     expect(takesVerdict(noneOpen(), done)).toBe(false);
+  });
+
+  test('of no step in particular: done takes an end where only tidying up is left, which the end does itself', () => {
+    const run = stepsOf(['1-install-staged', 'm1', 'done'], ['2-tidy-upgrade', 'm1', 'pending']);
+    const call = { kind: 'tidy-upgrade', revision: '39480', waitS: 1 } as const;
+    const step = {
+      id: '2-tidy-upgrade',
+      member: requireMemberName(m1),
+      call,
+      effect: 'idempotent',
+      timeoutMs: 1,
+    } as const;
+    const done = { verdict: 'done', step: null, member: null } as const;
+    expect(takesVerdict({ ...run, plan: { stages: [{ steps: [step], after: 'verify' }] } }, done)).toBe(true);
   });
 });

@@ -1,14 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { canonicalJson, sha256 } from '../../src/domain/canonical.ts';
+import { canonicalJson, sha256 } from '../../src/domain/base/canonical.ts';
 import {
   canonicalEntry,
   entryHash,
   GENESIS_HASH,
   verifyChain,
   type UnhashedEntry,
-} from '../../src/domain/timeline-chain.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+} from '../../src/domain/timeline/timeline-chain.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 
 function chainOf(texts: readonly string[]): TimelineEntry[] {
   let previousHash = GENESIS_HASH;
@@ -72,6 +72,7 @@ describe('the timeline chain', () => {
         corrects: fc.nat(),
         members: fc.array(fc.string()),
         includes: fc.array(fc.nat()),
+        says: fc.array(fc.record({ b: fc.string({ unit: 'binary' }), a: fc.option(fc.nat()) })),
         author: fc.string(),
         link: fc.string(),
       },

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LATE_MS, lateBy, orderTimeline } from '../../src/domain/timeline-order.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+import { LATE_MS, lateBy, orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, T0 } from '../contract/store-fixtures.ts';
 
 /** Late, simultaneous and correcting entries, as they were recorded. */

@@ -1,27 +1,19 @@
 /** What only some entries of the timeline have, in which order entries are read, and how their numbers are said. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/ids.ts';
-import { entryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline-chain.ts';
-import { describeEntries, orderTimeline } from '../../src/domain/timeline-order.ts';
-import { BREAK_GLASS_MARK, extrasOf, type TimelineEntry, type TimelineExtras } from '../../src/domain/timeline.ts';
+import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { entryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
+import { orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
+import {
+  BREAK_GLASS_MARK,
+  extrasOf,
+  type TimelineEntry,
+  type TimelineExtras,
+} from '../../src/domain/timeline/timeline.ts';
+import { anEntry } from '../support/entry.ts';
+import { entryNumbersWords } from '../../src/words/entries.ts';
 
 function entry(sequence: number, parts: Partial<TimelineEntry> = {}): TimelineEntry {
-  return {
-    sequence,
-    happenedAt: 1_000,
-    recordedAt: 1_000,
-    kind: 'note',
-    cluster: null,
-    run: null,
-    incident: null,
-    member: null,
-    actor: 'lockstep',
-    text: '',
-    evidence: null,
-    hash: '',
-    previousHash: '',
-    ...parts,
-  };
+  return anEntry({ sequence, ...parts });
 }
 
 const EXTRAS: TimelineExtras = {
@@ -31,6 +23,7 @@ const EXTRAS: TimelineExtras = {
   finding: 'latent-skew',
   members: [],
   includes: [1],
+  says: [{ code: 'warning' }],
   author: '',
   link: 'https://chat.example/1',
 };
@@ -91,7 +84,7 @@ test.each([
   [[4, 5, 6, 7, 9], 'entries 4…7 and 9'],
   [[1, 3, 4, 6, 9, 10], 'entries 1, 3…4, 6 and 9…10'],
 ])('the numbers %j are said as "%s"', (numbers, words) => {
-  expect(describeEntries(numbers)).toBe(words);
+  expect(entryNumbersWords(numbers)).toBe(words);
 });
 
 test('a break-glass approval is marked so that nobody overlooks it', () => {

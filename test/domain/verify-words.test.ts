@@ -1,15 +1,17 @@
 /** What is said of an end that is not met: every sentence, since a card shows them as they are. */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts } from '../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../src/domain/facts/observation.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { beginHistory, foldHistory, judgeEnd } from '../../src/domain/verify/index.ts';
+import { unmetWords } from '../../src/words/runs/end.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import { downgradedAll, plan, requirePlan, stoppedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
+import { NO_LEFTOVERS } from '../support/member-facts.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));
-const CLEAN = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
 const INSTANCES = { instances: { running: [7, 8].map((pid) => ({ pid, name: `c${pid}` })) } };
 
 function change(id: string, status: string, summary: string) {
@@ -31,9 +33,9 @@ function saidOf(second: ClusterObservation, before: ClusterObservation): readonl
   for (const observation of [look(INSTANCES), second]) {
     const diagnosis = diagnose(observation, RELEASES);
     history = foldHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = judgeEnd({ plan: made, observation, diagnosis, history, settingsAreBack: true });
+    const judged = judgeEnd({ verbs: VERBS, plan: made, observation, diagnosis, history, settingsAreBack: true });
     unmet = judged.unmet.map(
-      (one) => `  ${one.code} ${one.member ?? 'all'}${one.lasting ? ' lasting' : ''}: ${one.text}`,
+      (one) => `  ${one.code} ${one.member ?? 'all'}${one.lasting ? ' lasting' : ''}: ${unmetWords(one)}`,
     );
   }
   return unmet;
@@ -59,8 +61,8 @@ const ENDS: Readonly<Record<string, ClusterObservation>> = {
   'restarts unknown': look({ ...INSTANCES, unit: null }, {}, LATER),
   blocked: look({ ...INSTANCES, clusterList: ONLINE.map((one) => ({ ...one, status: 'Blocked' })) }, {}, LATER),
   'not listed': look({ ...INSTANCES, clusterList: [] }, {}, LATER),
-  'patch left': look({ ...INSTANCES, leftovers: { ...CLEAN, patchGlobal: 'x' } }, {}, LATER),
-  'local patch left': look({ ...INSTANCES, leftovers: { ...CLEAN, patchLocal: true } }, {}, LATER),
+  'patch left': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }, {}, LATER),
+  'local patch left': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchLocal: true } }, {}, LATER),
   'left-overs not read': look({ ...INSTANCES, leftovers: null }, {}, LATER),
   'snapd at work': look(
     { ...INSTANCES, changes: [change('5', 'Doing', 'Refresh "lxd" snap'), change('6', 'Done', 'Refresh "lxd" snap')] },

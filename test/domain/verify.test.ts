@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation.ts';
-import type { Plan } from '../../src/domain/plan.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/facts/observation.ts';
+import type { Plan } from '../../src/domain/plan/plan.ts';
 import {
   beginHistory,
   foldHistory,
@@ -10,6 +10,7 @@ import {
   verifyLimitMs,
   type StartRecord,
 } from '../../src/domain/verify/index.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import {
@@ -54,7 +55,7 @@ function unmetAfter(looks: readonly ClusterObservation[], made: Plan = aPlan(), 
   for (const observation of looks) {
     const diagnosis = diagnose(observation, RELEASES);
     history = foldHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = judgeEnd({ plan: made, observation, diagnosis, history });
+    const judged = judgeEnd({ verbs: VERBS, plan: made, observation, diagnosis, history });
     expect(judged.met).toBe(judged.unmet.length === 0);
     codes = judged.unmet.map(({ code }) => code);
   }
@@ -126,7 +127,6 @@ describe('the end of a run', () => {
     ],
     ['left-over', { onM2: { leftovers: null } }],
     ['snap-change', { onM2: { changes: [{ id: '5', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }] } }],
-    ['lxcfs-ended', { onM2: { lxcfsPid: 4 } }],
   ])('is not met: %s', (code, second) => {
     expect(unmetAfter([look(), look({ heartbeat: NOW + 10_000, ...second })])).toContain(code);
   });
@@ -182,12 +182,12 @@ describe('the end of a run', () => {
     const ended = observationOf({
       members: three(
         { build: '5.21.2', facts: { clusterList: ONLINE } },
-        { m1: { build: '5.21.2', facts: { clusterList: ONLINE, lxcfsPid: 5 } } },
+        { m1: { build: '5.21.2', facts: { clusterList: ONLINE, lxcfsPid: null } } },
       ),
       rows: 387,
       row: { m1: { heartbeatMs: NOW + 10_000 }, m2: { heartbeatMs: NOW + 10_000 }, m3: { heartbeatMs: NOW + 10_000 } },
     });
-    expect(unmetAfter([look(), ended], looping)).toEqual(['lxcfs-ended', 'instances-ended']);
+    expect(unmetAfter([look(), ended], looping)).toEqual(['instances-ended']);
     expect(unmetAfter([look(), ended], stops)).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 /** What a remote text may look like on a screen: nothing that moves the cursor, nothing that can't be seen. */
 import { describe, expect, test } from 'vitest';
-import { visibleLine, visibleLines } from '../../src/domain/visible.ts';
+import { visibleLine, visibleLines } from '../../src/domain/base/visible.ts';
 
 /** Written as numbers, so that the file itself hides nothing. */
 function chars(...codePoints: readonly number[]): string {
@@ -31,6 +31,21 @@ describe('one visible line', () => {
       expect(visibleLine(`x${chars(codePoint, codePoint)}y`)).toBe(`x<U+${number}><U+${number}>y`);
     },
   );
+
+  test('leaves joiners and marks where a script or an emoji is spelled with them', () => {
+    const flag = '\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}';
+    for (const text of [
+      'moved the cable 🤷‍♂️ 👨‍💻',
+      'دیسک پر می‌شود',
+      'हिन्दी क्‍ष',
+      'שלום\u200f!',
+      'Speicher\u00adplatz',
+      flag,
+    ]) {
+      expect(visibleLine(text)).toBe(text);
+    }
+    expect(visibleLine('pr\u200dod')).toBe('pr<U+200D>od');
+  });
 
   test('has a replacement for half a character', () => {
     expect(visibleLine('a\ud800b')).toBe(`a${chars(0xfffd)}b`);

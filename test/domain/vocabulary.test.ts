@@ -3,12 +3,12 @@
  * rows behind that nobody can read.
  */
 import { expect, test } from 'vitest';
-import { FINDING_KINDS } from '../../src/domain/finding.ts';
-import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident.ts';
-import { REFUSAL_CODES, STRATEGIES } from '../../src/domain/plan.ts';
-import { PROBLEM_CODES } from '../../src/domain/problem.ts';
-import { RUN_STATES, STEP_STATES } from '../../src/domain/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline.ts';
+import { FINDING_KINDS } from '../../src/domain/finding/finding.ts';
+import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
+import { REFUSAL_CODES, STRATEGIES } from '../../src/domain/plan/plan.ts';
+import { PROBLEM_CODES } from '../../src/domain/base/problem.ts';
+import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
+import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 
 test.each<[string, readonly string[], string]>([
   [
@@ -31,20 +31,20 @@ test.each<[string, readonly string[], string]>([
      approval-refused rejected expired run-started run-stale step-started step-done step-failed
      step-unknown verified verify-failed run-paused run-resumed run-ended abort-asked lockstep-started
      incident-opened incident-acknowledged incident-mitigated incident-resolved incident-reopened
-     incident-lead member-state revision-changed not-seen watch-said note`,
+     incident-lead incident-worsened member-state revision-changed not-seen watch-said note`,
   ],
   ['MEMBER_STATES', MEMBER_STATES, 'serving waiting crash-looping stopped patched unreachable unknown'],
   [
     'RUN_STATES',
     RUN_STATES,
-    `drafted awaiting-approval approved running paused succeeded failed rolled-back aborted rejected
+    `drafted awaiting-approval approved running paused succeeded accepted failed rolled-back aborted rejected
      expired superseded stale`,
   ],
   ['STEP_STATES', STEP_STATES, 'pending started done failed unknown'],
   [
     'STRATEGIES',
     STRATEGIES,
-    'sql-live patch-in-place stop-patch-start align-revision planned-downgrade rollback unblock-dead-row',
+    'sql-live patch-in-place stop-patch-start align-revision planned-downgrade rollback unblock-dead-row upgrade',
   ],
   [
     'REFUSAL_CODES',
@@ -58,14 +58,15 @@ test.each<[string, readonly string[], string]>([
      marker-unreadable raft-damaged own-row-missing strategy-not-available confirm-stop run-active
      not-allowed own-approval console-approval-disallowed already-decided expired stale
      outside-change-window no-pending-run ambiguous-run ambiguous-incident rollback-not-possible
-     member-not-dead several-odd-rows break-glass-required`,
+     member-not-dead several-odd-rows break-glass-required not-staged base-missing
+     snapd-too-old local-buckets certificate-expired recover-first`,
   ],
   [
     'PROBLEM_CODES',
     PROBLEM_CODES,
     `unknown-command unknown-cluster unknown-member unknown-option unknown-run ambiguous-run
      unknown-incident ambiguous-incident bad-argument missing-argument line-too-long control-characters empty not-allowed
-     duplicate data-in-use data-unwritable data-full data-newer data-corrupt config-invalid
+     duplicate data-in-use data-unwritable data-full data-busy data-newer data-corrupt config-invalid
      not-implemented-here internal`,
   ],
   ['INCIDENT_STATES', INCIDENT_STATES, 'open acknowledged mitigated resolved'],

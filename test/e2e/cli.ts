@@ -8,8 +8,8 @@ import type { Data } from '../../src/domain/data.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import type { Line } from '../app/world.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const CLI = join(ROOT, 'dist/src/cli.js');
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+export const CLI = join(ROOT, 'dist/src/cli.js');
 const LOCK = join(ROOT, 'node_modules/.lockstep-building');
 
 /** Builds when a source is newer than the build. One builder at a time, whatever test files run side by side. */

@@ -11,7 +11,7 @@ const MEMBERS = ['m1', 'm2', 'm3'];
 
 let home: TemporaryDirectory;
 
-beforeAll(ensureBuilt, 120_000);
+beforeAll(ensureBuilt);
 
 beforeEach(() => {
   home = makeTemporaryDirectory();
@@ -52,9 +52,7 @@ function refusalOf(ended: Ended): { readonly code: string; readonly text: string
 }
 
 describe.skipIf(process.platform !== 'linux')('two installations and one cluster', () => {
-  test('while one repairs, the other sees it and is refused; afterwards nothing is left', {
-    timeout: 180_000,
-  }, async () => {
+  test('while one repairs, the other sees it and is refused; afterwards nothing is left', async () => {
     const drafted = await run(here('alice'), 'recover rehearsal');
     const id = only(linesOf(drafted), 'plan').run ?? '';
     const first = launch(here('bob'), 'approve\n');
@@ -76,7 +74,7 @@ describe.skipIf(process.platform !== 'linux')('two installations and one cluster
     expect(listed.backups?.every(({ sha256, bytes }) => /^[0-9a-f]{64}$/.test(sha256) && bytes > 0)).toBe(true);
   });
 
-  test('before its deadline a marker keeps others out, and after it they take over', { timeout: 180_000 }, async () => {
+  test('before its deadline a marker keeps others out, and after it they take over', async () => {
     await run(here('alice'), 'status');
     for (const member of MEMBERS) place(member, nowS() + 3600);
     const refused = await run(there('alice'), 'recover rehearsal');
@@ -84,7 +82,7 @@ describe.skipIf(process.platform !== 'linux')('two installations and one cluster
       code: 'held-elsewhere',
       text: expect.stringContaining('elsewhere-1 for its run r999999 (asked for by slack:U01CAROL)'),
     });
-    expect(only(linesOf(refused), 'refusal').next).toContain('it may be taken over');
+    expect(only(linesOf(refused), 'refusal').next).toContain('/lxd recover rehearsal --take-over');
     for (const member of MEMBERS) place(member, nowS() - 1);
     const taken = await run(there('alice'), 'recover rehearsal', '/as bob', 'approve', 'timeline rehearsal');
     expect(taken.code, taken.stderr).toBe(0);
@@ -94,7 +92,7 @@ describe.skipIf(process.platform !== 'linux')('two installations and one cluster
     for (const member of MEMBERS) expect(existsSync(markerOn(member))).toBe(false);
   });
 
-  test('placed on two members and refused on the third, it is taken away again', { timeout: 180_000 }, async () => {
+  test('placed on two members and refused on the third, it is taken away again', async () => {
     await run(here('alice'), 'recover rehearsal');
     place('m3', nowS() + 3600);
     const theirs = readFileSync(markerOn('m3'), 'utf8');
@@ -105,7 +103,33 @@ describe.skipIf(process.platform !== 'linux')('two installations and one cluster
     expect(readFileSync(markerOn('m3'), 'utf8')).toBe(theirs);
   });
 
-  test('of a Lockstep that was killed it is its own again', { timeout: 180_000 }, async () => {
+  test.each(['SIGKILL', 'SIGSTOP'] as const)(
+    'after %s in mid-run another takes over, and the first changes nothing when it is back',
+    async (signal) => {
+      const drafted = await run(here('alice'), 'recover rehearsal --strategy stop-patch-start');
+      const old = only(linesOf(drafted), 'plan').run ?? '';
+      const first = launch(here('bob'), 'approve\n');
+      await first.printed(/stop-not-ready","member":"m1","state":"done"/);
+      first.child.kill(signal);
+      if (signal === 'SIGKILL') await first.ended;
+      expect(refusalOf(await run(there('alice'), 'recover rehearsal')).code).toBe('held-elsewhere');
+      const plan = await run(there('alice'), 'recover rehearsal --take-over');
+      expect(plan.stdout).toContain(`for its run ${old} (asked for by console:alice)`);
+      expect(plan.stdout).toContain('That run had planned stop-patch-start');
+      const taken = await run(there('carol'), 'approve --break-glass "its host is gone"', 'status');
+      expect(taken.code, taken.stdout.slice(-2000)).toBe(0);
+      expect(only(linesOf(taken), 'status').findings.map(({ severity }) => severity)).not.toContain('critical');
+      if (signal === 'SIGSTOP') first.child.kill('SIGCONT');
+      const back = signal === 'SIGSTOP' ? await first.ended : await run(here('bob'));
+      expect(back.code).toBe(1);
+      const listed = await run(here('alice'), `runs ${old}`);
+      expect(only(linesOf(listed), 'run').state).toBe('paused');
+      const after = only(linesOf(await run(there('alice'), 'status')), 'status');
+      expect(after.members.map(({ daemon }) => daemon)).toEqual(['serving', 'serving', 'serving']);
+    },
+  );
+
+  test('of a Lockstep that was killed it is its own again', async () => {
     await run(here('alice'), 'recover rehearsal');
     const killed = launch(here('bob'), 'approve\n');
     await killed.printed(/"state":"started"/);

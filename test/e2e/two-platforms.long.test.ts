@@ -28,14 +28,12 @@ async function rehearse(): Promise<string> {
 }
 
 describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () => {
-  test('asked for on Slack, approved on Discord: both have the cards and see the end', {
-    timeout: 120_000,
-  }, async () => {
+  test('asked for on Slack, approved on Discord: both have the cards and see the end', async () => {
     const both = await openBoth(cleanup, await rehearse());
     await recoverAcross(both, 'slack', 'rehearsal');
   });
 
-  test('two people who click at the same moment on both decide once', { timeout: 120_000 }, async () => {
+  test('two people who click at the same moment on both decide once', async () => {
     const both = await openBoth(cleanup, await rehearse());
     await both.on.slack.type('ada', { command: 'recover', options: { cluster: 'rehearsal' } });
     const before = both.recorder.handled();
@@ -54,7 +52,7 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
     expect(states[0]).toEqual(states[1]);
   });
 
-  test('one platform that is down is told on the other, and disturbs nothing there', { timeout: 120_000 }, async () => {
+  test('one platform that is down is told on the other, and disturbs nothing there', async () => {
     const slack = await openSlack(cleanup);
     const discord = await openDiscord(cleanup);
     discord.revokeToken();

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { LXD_CATALOGUE } from '../../src/engine/catalogue.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { reasonInWords } from '../../src/lxd/reason-words.ts';
+import { reasonInWords } from '../../src/words/runs/reasons.ts';
+import { stepWords } from '../../src/words/runs/step.ts';
 import { observationOf, three } from '../support/observation.ts';
 import {
   downgradedAll,
@@ -11,16 +12,9 @@ import {
   requirePlan,
   stoppedAll,
 } from '../support/planning.ts';
+import { aSnap } from '../support/member-facts.ts';
 
-const unheld = {
-  version: '5.21.2-2f4ba6b',
-  revision: '30131',
-  tracking: '5.21/stable',
-  held: false,
-  inCohort: false,
-  disabled: false,
-  broken: false,
-};
+const unheld = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
 const instances = { running: [{ pid: 7, name: 'c7' }] };
 const plans = [
   plan(downgradedAll()),
@@ -47,7 +41,7 @@ function bytes(text: string): Uint8Array {
 
 describe('the catalogue', () => {
   test('has a text and a look for every step that the planner makes', () => {
-    expect(new Set(steps.map(({ call }) => call.kind)).size).toBe(14);
+    expect(new Set(steps.map(({ call }) => call.kind)).size).toBe(15);
     for (const step of steps) {
       expect(compileStep(step).length, step.id).toBeGreaterThan(100);
       expect(LXD_CATALOGUE.lookText(step).length, step.id).toBeGreaterThan(100);
@@ -96,9 +90,13 @@ describe('why a step ended', () => {
     const write = steps.find(({ call }) => call.kind === 'write-patch');
     if (write === undefined) throw new Error('no plan writes a patch');
     const said = new TextEncoder().encode('lockstep-result write-patch status=failed reason=notes\n');
-    expect(LXD_CATALOGUE.readStep(write, said, 5)).toEqual({
+    const { kind, note } = LXD_CATALOGUE.readStep(write, said, 5);
+    expect({ kind, note }).toEqual({
       kind: 'failed',
-      note: 'the notes of this run could not be written on the member; its disk may be full or read-only (reason=notes)',
+      note: { code: 'answer', status: 'failed', values: { reason: 'notes' } },
     });
+    expect(stepWords(note)).toBe(
+      'the notes of this run could not be written on the member; its disk may be full or read-only (reason=notes)',
+    );
   });
 });

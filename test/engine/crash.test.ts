@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
 import { RUN } from '../support/planning.ts';
 import { aRig } from '../support/engine.ts';
+import { whyOf } from '../support/why.ts';
 
 describe.each(['crash-looping', 'stopped'] as const)('after a crash on %s members', (daemon) => {
   test.each(FAILPOINTS.filter((place) => place !== 'before-look'))(
@@ -12,7 +13,7 @@ describe.each(['crash-looping', 'stopped'] as const)('after a crash on %s member
         const rig = await aRig({ daemon });
         await rig.startAndDieAt(place, nth);
         const [run] = await rig.restart().reconcile();
-        expect(run?.state, `${place} ${nth}: ${run?.explanation ?? ''}`).toBe('succeeded');
+        expect(run?.state, `${place} ${nth}: ${whyOf(run)}`).toBe('succeeded');
         expect(rig.world.member('m1').writes, place).toBe(1);
         expect(rig.world.members.every(({ patch }) => !patch)).toBe(true);
       }
@@ -57,7 +58,7 @@ test('a run that waited for its approval under another version of the code has t
   const rig = await aRig();
   const run = await rig.restart({ codeVersion: '0.2.0' }).start(RUN);
   expect(run.state).toBe('stale');
-  expect(run.explanation).toContain('version 0.1.0');
+  expect(whyOf(run)).toContain('version 0.1.0');
   expect(rig.world.sent).toEqual([]);
 });
 
@@ -66,7 +67,7 @@ test('another version of the code pauses a run that is under way, and takes its 
   await rig.startAndDieAt('after-outcome', 4);
   const [run] = await rig.restart({ codeVersion: '0.2.0' }).reconcile();
   expect(run?.state).toBe('paused');
-  expect(run?.explanation).toContain('version 0.1.0');
+  expect(whyOf(run)).toContain('version 0.1.0');
   expect(rig.world.member('m1').patch).toBe(false);
 });
 
@@ -77,7 +78,7 @@ test('a patch that was taken away when the process died on its way to the pause 
   await rig.startAndDieAt('before-end');
   const [run] = await rig.restart().reconcile();
   expect(run?.state).toBe('paused');
-  expect(run?.explanation).toContain('No patch file');
+  expect(whyOf(run)).not.toContain('patch file');
   const about = rig.world.sent.filter((text) => text.endsWith('remove-patch@m1'));
   expect(about).toEqual(['look remove-patch@m1', 'remove-patch@m1', 'look remove-patch@m1']);
 });
@@ -136,9 +137,9 @@ test('the fourth crash in one run waits for a person', async () => {
   }
   const [run] = await rig.restart().reconcile();
   expect(run?.state).toBe('paused');
-  expect(run?.explanation).toContain('3 times');
+  expect(whyOf(run)).toContain('3 times');
   // No step waits for a verdict, and most have not begun: nobody could say that they are done.
-  expect(run?.explanation).toContain(`Next: /lxd resume ${RUN} retry or /lxd abort ${RUN}`);
+  expect(whyOf(run)).toContain(`Next: /lxd resume ${RUN} retry or /lxd abort ${RUN}`);
 });
 
 test('three processes that die in one run are taken up after, the fourth waits for a person, who can go on', async () => {
@@ -153,7 +154,7 @@ test('three processes that die in one run are taken up after, the fourth waits f
   expect(paused).toMatchObject({ state: 'paused', resumes: 3 });
   await next.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
   const run = await next.settled(RUN);
-  expect(run?.state, run?.explanation ?? '').toBe('succeeded');
+  expect(run?.state, whyOf(run)).toBe('succeeded');
   expect(rig.world.member('m1').writes).toBe(1);
 });
 
@@ -216,8 +217,9 @@ describe('a person resumes', () => {
     for (const member of rig.world.members) member.row = 387;
     await rig.runner.resume({ ...verdict, verdict: 'done' });
     const run = await rig.runner.settled(RUN);
-    expect(run?.state, run?.explanation ?? '').toBe('succeeded');
-    expect(run?.steps.find(({ id }) => id === '2-write-patch')?.note).toBe('taken as done by console:bob');
+    expect(run?.state, whyOf(run)).toBe('accepted');
+    expect(whyOf(run)).toContain('Done on the word of console:bob, not seen by Lockstep: 2-write-patch on m1.');
+    expect(run?.steps.find(({ id }) => id === '2-write-patch')?.takenBy).toBe('console:bob');
   });
 
   test('with retry after a pause that took the unread file away: it is written again', async () => {
@@ -226,18 +228,22 @@ describe('a person resumes', () => {
     expect((await rig.runner.start(RUN)).state).toBe('paused');
     await rig.runner.resume({ ...verdict, verdict: 'retry' });
     const run = await rig.runner.settled(RUN);
-    expect(run?.state, run?.explanation ?? '').toBe('succeeded');
+    expect(run?.state, whyOf(run)).toBe('succeeded');
     expect(rig.world.member('m1').writes).toBe(2);
   });
 
-  test('with done when only the verification is open: the end is taken as it is', async () => {
+  test('with done when only the verification is open: the end is accepted, with what is found on the cluster', async () => {
     const rig = await aRig();
     rig.world.onExec = (sent) => {
       if (sent === 'remove-patch@m3') rig.world.member('m3').facts = { clusterList: [] };
     };
     expect((await rig.runner.start(RUN)).state).toBe('paused');
+    rig.world.member('m2').row = 402;
     const run = await rig.runner.resume({ ...verdict, verdict: 'done' });
-    expect(run.state).toBe('succeeded');
-    expect(run.explanation).toContain('console:bob');
+    expect(run.state).toBe('accepted');
+    expect(whyOf(run)).toContain(
+      'console:bob accepted the end as it is; what the verification missed stands in the timeline.',
+    );
+    expect(whyOf(run)).toMatch(/Found on the cluster now: .+ \((critical|warning)\)/);
   });
 });

@@ -1,9 +1,10 @@
 /** Break-glass through the engine: the member that was given up is left alone by every step, and is never counted as verified. */
 import { expect, test } from 'vitest';
-import type { BackupPolicy } from '../../src/domain/cluster.ts';
-import { requireRunId } from '../../src/domain/ids.ts';
+import type { BackupPolicy } from '../../src/domain/facts/cluster.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
+import { whyOf } from '../support/why.ts';
 
 /** m3 is dead with the higher count in its row; the others hold their own. */
 function deadRig(backups?: BackupPolicy): Promise<Rig> {
@@ -20,7 +21,7 @@ function deadRig(backups?: BackupPolicy): Promise<Rig> {
 test('changes that row through the living, verifies them alone, and says what is left to do', async () => {
   const { runner, world, store } = await deadRig();
   const run = await runner.start(RUN);
-  expect(run.state, run.explanation ?? '').toBe('succeeded');
+  expect(run.state, whyOf(run)).toBe('succeeded');
   expect(world.sent.filter((at) => at.endsWith('m3'))).toEqual([]);
   expect(world.members.map(({ name, row, daemon }) => [name, row, daemon])).toEqual([
     ['m1', 387, 'serving'],
@@ -36,7 +37,7 @@ test('a member that answers at the start of the run makes it stale, and nothing 
   const { runner, world } = await deadRig();
   world.member('m3').dead = false;
   const run = await runner.start(RUN);
-  expect(run).toMatchObject({ state: 'stale', explanation: expect.stringContaining('Nothing was changed') as string });
+  expect([run.state, whyOf(run)]).toEqual(['stale', expect.stringContaining('Nothing was changed')]);
   expect(world.sent).toEqual([]);
 });
 
@@ -44,7 +45,7 @@ test('a file that LXD takes and rolls back is written again, although the dead m
   const { runner, world } = await deadRig();
   world.rollBacks = 1;
   const run = await runner.start(RUN);
-  expect(run.state, run.explanation ?? '').toBe('succeeded');
+  expect(run.state, whyOf(run)).toBe('succeeded');
   expect(world.member('m1').writes).toBe(2);
 });
 
@@ -55,7 +56,7 @@ test('a member that comes back in the middle and writes its row again is no succ
   };
   const run = await runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(run.explanation).toContain('The row of m3');
+  expect(whyOf(run)).toContain('The row of m3');
 });
 
 test.each(['after-marker', 'after-intent', 'after-exec', 'before-verify', 'before-end'] as const)(
@@ -65,13 +66,13 @@ test.each(['after-marker', 'after-intent', 'after-exec', 'before-verify', 'befor
     await startAndDieAt(place);
     expect([...markers.held.keys()]).toEqual(['m1', 'm2']);
     const [run] = await restart().reconcile();
-    expect(run?.state, run?.explanation ?? '').toBe('succeeded');
+    expect(run?.state, whyOf(run)).toBe('succeeded');
     expect(world.sent.filter((at) => at.endsWith('m3'))).toEqual([]);
     expect([...markers.held.keys()]).toEqual([]);
   },
 );
 
-test('its back-ups and those of earlier runs are left to a run on all members', async () => {
+test('its backups and those of earlier runs are left to a run on all members', async () => {
   const { runner, markers, store, run } = await deadRig({ keep: 1, olderThanMs: 0 });
   const { steps: _steps, ...old } = await run();
   const id = requireRunId('rolder1');

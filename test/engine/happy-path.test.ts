@@ -1,13 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { verifyChain } from '../../src/domain/timeline-chain.ts';
+import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import { RUN } from '../support/planning.ts';
 import { aRig } from '../support/engine.ts';
+import { whyOf } from '../support/why.ts';
 
 describe('a run on members that crash-loop', () => {
   test('backs up, patches one, waits, cleans up, verifies, and ends with every member serving', async () => {
     const { runner, world, store } = await aRig();
     const run = await runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(world.sent).toEqual([
       'back-up@m1',
       'back-up@m2',
@@ -58,7 +59,7 @@ describe('a run on members that are stopped', () => {
       },
     });
     const run = await runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     const lastWrite = world.sent.lastIndexOf('write-patch@m3');
     expect(lastWrite).toBeGreaterThan(0);
     expect(world.sent.findIndex((text) => text.startsWith('start@'))).toBeGreaterThan(lastWrite);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RUN } from '../support/planning.ts';
 import { aRig, type Rig } from '../support/engine.ts';
+import { whyOf } from '../support/why.ts';
 
 const COMMAND = 'lxc config set cluster.healing_threshold 300';
 
@@ -24,7 +25,7 @@ describe('automatic healing', () => {
       if (text.startsWith('run-sql')) expect(world.healingS).toBe(0);
     };
     const run = await runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(run.plan.healingS).toBe(300);
     expect([world.sent[0], world.sent.at(-1)]).toEqual(['healing-off@m1', 'healing-back@m1']);
     expect(world.healingS).toBe(300);
@@ -36,7 +37,7 @@ describe('automatic healing', () => {
   test('is switched off by the patch where nobody serves, and put back all the same', async () => {
     const { runner, world } = await aRig({ prepare: (made) => void (made.healingS = 300) });
     const run = await runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(world.sent).not.toContain('healing-off@m1');
     expect(world.sent.at(-1)).toBe('healing-back@m1');
     expect(world.healingS).toBe(300);
@@ -48,7 +49,7 @@ describe('automatic healing', () => {
     const paused = await runner.start(RUN);
     expect(paused.state).toBe('paused');
     expect(world.healingS).toBe(0);
-    expect(paused.explanation).toContain(COMMAND);
+    expect(whyOf(paused)).toContain(COMMAND);
     await runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
     await runner.settled(RUN);
     expect((await run()).state).toBe('succeeded');
@@ -64,7 +65,7 @@ describe('automatic healing', () => {
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('aborted');
     expect(rig.world.healingS).toBe(0);
-    expect(run.explanation).toContain(COMMAND);
+    expect(whyOf(run)).toContain(COMMAND);
   });
 
   test('an abort before it was touched says nothing about it', async () => {
@@ -72,7 +73,7 @@ describe('automatic healing', () => {
     rig.failpoints.arm('before-intent', async () => {
       await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
     });
-    expect((await rig.runner.start(RUN)).explanation).not.toContain('healing');
+    expect(whyOf(await rig.runner.start(RUN))).not.toContain('healing');
   });
 
   test('a run that dies while it puts it back ends well in the next process', async () => {
@@ -81,7 +82,7 @@ describe('automatic healing', () => {
     await rig.startAndDieAt('after-intent', before + 1);
     expect(rig.world.healingS).toBe(0);
     const [run] = await rig.restart().reconcile();
-    expect(run?.state, run?.explanation ?? '').toBe('succeeded');
+    expect(run?.state, whyOf(run)).toBe('succeeded');
     expect(rig.world.healingS).toBe(300);
   });
 
@@ -90,8 +91,8 @@ describe('automatic healing', () => {
     world.mishap('healing-back', 'm1', { kind: 'exit', code: 4 });
     const run = await runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(run.explanation).toMatch(/failed on m1 \(\d+-healing-back\)/);
-    expect(run.explanation).toContain(COMMAND);
+    expect(whyOf(run)).toMatch(/failed on m1 \(\d+-healing-back\)/);
+    expect(whyOf(run)).toContain(COMMAND);
   });
 
   test('taken as put back by a person is read all the same', async () => {
@@ -101,7 +102,7 @@ describe('automatic healing', () => {
     await runner.resume({ run: RUN, verdict: 'done', step: null, member: null, by: 'console:bob' });
     await runner.settled(RUN);
     expect((await run()).state).toBe('paused');
-    expect((await run()).explanation).toContain('cluster.healing_threshold is 0 s; it was 300 s before the run');
+    expect(whyOf(await run())).toContain('cluster.healing_threshold is 0 s; it was 300 s before the run');
     expect(world.healingS).toBe(0);
   });
 });

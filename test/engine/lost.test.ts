@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { StepKind } from '../../src/domain/plan.ts';
+import type { StepKind } from '../../src/domain/plan/plan.ts';
 import type { DaemonState } from '../support/observation-spec.ts';
 import { RUN } from '../support/planning.ts';
 import { aRig, type Rig } from '../support/engine.ts';
+import { whyOf } from '../support/why.ts';
 
 /** Every kind of step of the two strategies, on a member that sends it. */
 const STEPS: readonly (readonly [DaemonState, StepKind, string])[] = [
@@ -38,12 +39,12 @@ describe.each(STEPS)('on %s members, when the answer to %s on %s is lost', (daem
     world.mishap(kind, member, { kind: 'lost', effect: true });
     const begun = time.clock.nowMs();
     const ended = await runner.start(RUN);
-    expect(ended.state, ended.explanation ?? '').toBe('succeeded');
+    expect(ended.state, whyOf(ended)).toBe('succeeded');
     expect(world.sent).toContain(`look ${at}`);
     const step = (await run()).plan.stages.flatMap(({ steps }) => steps).find(({ call }) => call.kind === kind)!;
     // A stop that still runs could end what is started later: it is believed only when it can't run any longer.
     if (kind.startsWith('stop-')) expect(time.clock.nowMs() - begun).toBeGreaterThanOrEqual(step.timeoutMs);
-    // A back-up leaves nothing that a look of this cluster would see.
+    // A backup leaves nothing that a look of this cluster would see.
     if (kind !== 'back-up') expect(world.sent.filter((text) => text === at)).toHaveLength(1);
   });
 
@@ -53,7 +54,7 @@ describe.each(STEPS)('on %s members, when the answer to %s on %s is lost', (daem
     world.blindLook = 'unknown';
     const paused = await runner.start(RUN);
     expect(paused.state).toBe('paused');
-    expect(paused.explanation).toContain(`/lxd resume ${RUN}`);
+    expect(whyOf(paused)).toContain(`/lxd resume ${RUN}`);
     expect(await steps()).toContain(`${at}=unknown`);
     // Its own patch is removed at a pause; nothing else is sent twice.
     if (kind !== 'remove-patch') expect(world.sent.filter((text) => text === at)).toHaveLength(1);
@@ -71,7 +72,7 @@ test.each(STEPS.filter(([, kind]) => MISSING.has(kind)))(
     };
     world.mishap(kind, member, { kind: 'timed-out', effect: false });
     const ended = await runner.start(RUN);
-    expect(ended.state, ended.explanation ?? '').toBe('succeeded');
+    expect(ended.state, whyOf(ended)).toBe('succeeded');
     const order = world.sent.filter((text) => text.endsWith(at));
     expect(order.slice(0, 2)).toEqual([at, `look ${at}`]);
     const step = (await run()).plan.stages.flatMap(({ steps }) => steps).find(({ call }) => call.kind === kind)!;
@@ -104,7 +105,7 @@ describe('attempts', () => {
     world.mishap('write-patch', 'm1', { kind: 'exit', code: 1, stderr: 'sudo: a password is required\n' });
     const run = await runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(run.explanation).toMatch(/sudo refuses the login user; nothing was sent/);
+    expect(whyOf(run)).toMatch(/sudo refuses the login user; nothing was sent/);
     expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);
   });
 

@@ -1,8 +1,13 @@
 /** A run and its markers: taken before anything else, renewed, given back at every end; somebody else's are never touched. */
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
+import { digest } from '../../src/domain/base/digest.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import { newRun } from '../../src/domain/run/new-run.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { aRig, type Rig } from '../support/engine.ts';
+import { createMemoryStore } from '../support/memory-store.ts';
 import { RUN } from '../support/planning.ts';
+import { whyOf } from '../support/why.ts';
 
 const HOUR_MS = 3_600_000;
 const THEIRS = 'there r999999';
@@ -30,8 +35,8 @@ describe('the markers of a run', () => {
     holdElsewhere(rig, 'm3', HOUR_MS);
     const run = await rig.runner.start(RUN);
     expect(run).toMatchObject({ state: 'stale' });
-    expect(run.explanation).toContain('m3 is held by there r999999');
-    expect(run.explanation).toContain('Nothing was changed');
+    expect(whyOf(run)).toContain('m3 is held by there r999999');
+    expect(whyOf(run)).toContain('Nothing was changed');
     expect(rig.world.sent).toEqual([]);
     expect(heldBy(rig)).toEqual([`m3 ${THEIRS}`]);
   });
@@ -47,7 +52,7 @@ describe('the markers of a run', () => {
     rig.markers.silent.add('m2');
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('stale');
-    expect(run.explanation).toContain('m2 did not answer');
+    expect(whyOf(run)).toContain('m2 did not answer');
     expect(heldBy(rig)).toEqual([]);
   });
 
@@ -56,7 +61,7 @@ describe('the markers of a run', () => {
     rig.world.blindLook = 'unknown';
     const paused = await rig.runner.start(RUN);
     expect(paused.state).toBe('paused');
-    expect(paused.explanation).toMatch(/kept out until 20\d\d-\d\d-\d\d \d\d:\d\d:\d\d UTC/);
+    expect(whyOf(paused)).toMatch(/kept out until 20\d\d-\d\d-\d\d \d\d:\d\d:\d\d UTC/);
     expect(heldBy(rig)).toHaveLength(3);
     for (const name of ['m1', 'm2', 'm3']) holdElsewhere(rig, name, HOUR_MS);
     const sent = rig.world.sent.length;
@@ -65,7 +70,7 @@ describe('the markers of a run', () => {
     await new Promise((resolve) => setImmediate(resolve));
     const run = await rig.run();
     expect(run.state).toBe('paused');
-    expect(run.explanation).toContain(`m1 is held by ${THEIRS}`);
+    expect(whyOf(run)).toContain(`m1 is held by ${THEIRS}`);
     expect(rig.world.sent.slice(sent).filter((text) => !text.startsWith('remove-patch'))).toEqual([]);
     expect(heldBy(rig)).toEqual([`m1 ${THEIRS}`, `m2 ${THEIRS}`, `m3 ${THEIRS}`]);
   });
@@ -149,8 +154,53 @@ describe('the markers of a run', () => {
     await rig.restart().reconcile();
     const run = await rig.run();
     expect(run.state).toBe('paused');
-    expect(run.explanation).toContain(THEIRS);
+    expect(whyOf(run)).toContain(THEIRS);
     expect(rig.world.sent.slice(sent)).toEqual([]);
+  });
+});
+
+describe('a cluster that another installation takes over while its run is under way', () => {
+  const NEXT = requireRunId('r000new');
+
+  /** The same plan, approved there to take over from the run that is under way here. */
+  async function takeOver(rig: Rig): Promise<Run> {
+    const {
+      plan,
+      compiled,
+      digest: _old,
+      ...old
+    } = JSON.parse(JSON.stringify(await rig.run()).replaceAll(RUN, NEXT)) as Run;
+    const holder = { installation: 'here', run: RUN, by: 'alice', since: null, until: 0, members: [] };
+    const taking = { ...plan, takesOver: [{ ...holder, planned: null, healingS: null, traces: [] }] };
+    const store = createMemoryStore();
+    const steps = newRun({ ...old, plan, compiled, expiresMs: 1 }).steps;
+    const run = { ...old, steps, plan: taking, compiled, digest: digest(taking, compiled), state: 'approved' } as const;
+    await store.draftRun({ run, actions: [], cards: [], entries: [] });
+    return rig.restart({ store, markers: rig.markers.of('there') }).start(NEXT);
+  }
+
+  test.each([
+    ['before its patch is written', 'before-intent', 4],
+    ['while its end is verified', 'before-verify', 1],
+  ] as const)('%s: the new run outranks it, and the old one stops as soon as it is back', async (_when, place, nth) => {
+    const rig = await aRig();
+    let left = nth;
+    let next: Run | null = null;
+    let sent: readonly string[] = [];
+    rig.failpoints.arm(place, async () => {
+      left -= 1;
+      if (left !== 0) return;
+      rig.failpoints.arm(place, () => undefined);
+      if (place === 'before-verify') {
+        for (const name of ['m1', 'm2', 'm3']) rig.markers.held.set(name, { owner: THEIRS, until: Infinity });
+      } else next = await takeOver(rig);
+      sent = [...rig.world.sent];
+    });
+    const old = await rig.runner.start(RUN);
+    expect(old.state, whyOf(old)).toBe('paused');
+    if (next !== null) expect((next as Run).state, whyOf(next as Run)).toBe('succeeded');
+    const late = rig.world.sent.slice(sent.length).filter((text) => !/^look|^remove-patch/.test(text));
+    expect(late).toEqual([]);
   });
 });
 
@@ -170,7 +220,7 @@ describe('a process that stood still until its markers had run out', () => {
     await standStill(rig, 'before-intent', true);
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(run.explanation).toContain(`m1 is held by ${THEIRS}`);
+    expect(whyOf(run)).toContain(`m1 is held by ${THEIRS}`);
     expect(rig.world.sent).toEqual([]);
     expect(heldBy(rig)).toEqual([`m1 ${THEIRS}`, `m2 ${THEIRS}`, `m3 ${THEIRS}`]);
   });
@@ -179,7 +229,7 @@ describe('a process that stood still until its markers had run out', () => {
     const rig = await aRig();
     await standStill(rig, 'before-intent', false);
     const run = await rig.runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(run.steps.every(({ attempts }) => attempts === 1)).toBe(true);
     expect(heldBy(rig)).toEqual([]);
   });

@@ -1,10 +1,11 @@
 /** Refreshes, live SQL and healing through crashes and lost connections: looked at first, and never sent twice without that. */
 import { describe, expect, test } from 'vitest';
-import type { Strategy, StepKind } from '../../src/domain/plan.ts';
+import type { Strategy, StepKind } from '../../src/domain/plan/plan.ts';
 import type { Failpoint } from '../../src/engine/failpoints.ts';
 import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { aheadOfOne, allAhead, leftBehind, putBack } from '../support/situations.ts';
+import { aheadOfOne, allAhead, leftBehind, patchedLow, putBack } from '../support/situations.ts';
+import { whyOf } from '../support/why.ts';
 
 const LOW_ALL = Array(3).fill(['5.21.2', 387, 'serving']);
 
@@ -50,6 +51,30 @@ test('a member that was left behind is refreshed forward, and the others are not
   expect(stateOf(rig)).toEqual(Array(3).fill(['5.21.3', 402, 'serving']));
 });
 
+test('rows that are right on different LXDs are no end: the card names the run that has to follow', async () => {
+  const rig = await rigOf(patchedLow, 'sql-live');
+  const ended = await rig.runner.start(RUN);
+  expect(ended.state, whyOf(ended)).toBe('succeeded');
+  const said = (await rig.store.listTimeline({ run: RUN })).findLast(({ kind }) => kind === 'run-ended')?.text;
+  expect(said).toContain('The cluster is not in step yet: Members run different LXDs');
+  expect(said).toMatch(/\/lxd recover prod\.$/);
+});
+
+test('a member that snapd would not refresh is found before any is changed; once that is cleared the same approval goes on', async () => {
+  const rig = await rigOf(allAhead, 'planned-downgrade', '5.21.2');
+  rig.world.member('m2').session = true;
+  const before = stateOf(rig);
+  const paused = await rig.runner.start(RUN);
+  expect(paused.state).toBe('paused');
+  expect(whyOf(paused)).toContain('"Ask each member whether it can be refreshed" failed on m2');
+  expect(stateOf(rig)).toEqual(before);
+  expect(rig.world.sent.filter((text) => text.startsWith('refresh'))).toEqual([]);
+  rig.world.member('m2').session = false;
+  await rig.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' });
+  expect(await rig.runner.settled(RUN)).toMatchObject({ state: 'succeeded' });
+  expect(stateOf(rig)).toEqual(LOW_ALL);
+});
+
 const STEPS: readonly (readonly [keyof typeof SITUATIONS, StepKind, string])[] = [
   ['sql-live', 'healing-off', 'm1'],
   ['sql-live', 'run-sql', 'm1'],
@@ -74,7 +99,7 @@ describe.each(STEPS)('%s, %s on %s', (situation, kind, member) => {
     const rig = await SITUATIONS[situation]();
     await rig.startAndDieAt(place, await placeOf(rig, kind, member));
     const [run] = await rig.restart().reconcile();
-    expect(run?.state, run?.explanation ?? '').toBe('succeeded');
+    expect(run?.state, whyOf(run)).toBe('succeeded');
     expect(stateOf(rig)).toEqual(LOW_ALL);
     expect(blindlyRepeated(rig.world.sent)).toEqual([]);
     // What only asks is answered by the look.
@@ -87,7 +112,7 @@ describe.each(STEPS)('%s, %s on %s', (situation, kind, member) => {
     const rig = await SITUATIONS[situation]();
     rig.world.mishap(kind, member, { kind: 'lost', effect });
     const run = await rig.runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(blindlyRepeated(rig.world.sent)).toEqual([]);
     expect(rig.world.sent).toContain(`look ${at}`);
   });
@@ -107,7 +132,7 @@ describe.each(STEPS)('%s, %s on %s', (situation, kind, member) => {
     await rig.runner.resume(verdict);
     // A file that the pause took away is written again only when somebody asks for that.
     if (kind === 'write-patch') return;
-    expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
+    expect((await rig.runner.settled(RUN))?.state).toBe(kind.startsWith('await-') ? 'succeeded' : 'accepted');
     expect(rig.world.sent.filter((text) => text === at)).toHaveLength(1);
   });
 });
@@ -119,7 +144,7 @@ test('live SQL that was cut off between two statements is sent again once it can
     if (text === 'run-sql@m1' && rig.world.sent.every((one) => one !== text)) rig.world.member('m2').row = 387;
   };
   const run = await rig.runner.start(RUN);
-  expect(run.state, run.explanation ?? '').toBe('succeeded');
+  expect(run.state, whyOf(run)).toBe('succeeded');
   expect(rig.world.sent.filter((text) => text === 'run-sql@m1')).toHaveLength(2);
   expect(blindlyRepeated(rig.world.sent)).toEqual([]);
   expect(stateOf(rig)).toEqual(LOW_ALL);
@@ -131,7 +156,7 @@ test('another version of the code pauses with healing off, says so, and puts it 
   const next = rig.restart({ codeVersion: '0.2.0' });
   const [paused] = await next.reconcile();
   expect(paused).toMatchObject({ state: 'paused' });
-  expect(paused?.explanation).toContain('lxc config set cluster.healing_threshold 300');
+  expect(whyOf(paused)).toContain('lxc config set cluster.healing_threshold 300');
   expect(rig.world.healingS).toBe(0);
   await next.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
   expect((await next.settled(RUN))?.state).toBe('succeeded');

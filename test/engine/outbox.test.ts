@@ -1,11 +1,12 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { createOutbox } from '../../src/engine/outbox.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../src/ports/chat.ts';
 import type { CardSubject, Store } from '../../src/ports/store.ts';
-import { aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.ts';
-import { SILENT } from '../support/engine.ts';
+import { aCard, aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.ts';
+import { SILENT } from '../support/silent-log.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
+import { because } from '../support/why.ts';
 
 interface Call {
   readonly verb: 'post' | 'edit';
@@ -116,7 +117,7 @@ describe('the outbox', () => {
       from: ['running'],
       to: 'failed',
       at: 0,
-      explanation: 'x',
+      explanation: because('x'),
       entries: [],
     });
     await bench.outbox.idle();
@@ -166,6 +167,69 @@ describe('the outbox', () => {
     await bench.outbox.idle();
     const gaps = bench.calls.slice(1).map(({ at }, index) => at - bench.calls[index]!.at);
     expect(gaps).toEqual([1_000, 2_000, 4_000, 30_000]);
+  });
+
+  const BLOCKED: Delivery = { kind: 'blocked', reason: 'not_in_channel' };
+
+  test('what a person has to mend is tried again slowly, and holds nobody up', async () => {
+    const bench = await aBench();
+    bench.answers.push(BLOCKED, BLOCKED, BLOCKED);
+    await bench.outbox.idle();
+    expect(bench.calls).toHaveLength(1);
+    await vi.waitFor(async () => expect(await bench.store.pendingCards()).toBe(0));
+    const gaps = bench.calls.slice(1).map(({ at }, index) => at - bench.calls[index]!.at);
+    expect(gaps).toEqual([5_000, 10_000, 20_000]);
+  });
+
+  test('what a person has to mend is tried again at once with a new revision', async () => {
+    const bench = await aBench();
+    bench.answers.push(BLOCKED);
+    await bench.outbox.idle();
+    await running(bench);
+    await bench.outbox.idle();
+    expect(bench.calls.map(({ at, text }) => [at, text])).toEqual([
+      [0, 'awaiting-approval: pending pending'],
+      [0, 'running: pending pending'],
+    ]);
+  });
+
+  test('what was mended for one card is mended for the others of its channel', async () => {
+    const bench = await aBench();
+    const [entry] = await bench.store.appendTimeline([anEntry('refused')], 0);
+    const subject = { kind: 'timeline-entry', sequence: entry!.sequence } as const;
+    await bench.store.addCard({ ...aCard('other'), subject });
+    bench.answers.push(BLOCKED, BLOCKED);
+    await bench.outbox.idle();
+    await bench.store.touchCard(`card-of-${RUN_A}`);
+    await bench.outbox.idle();
+    await vi.waitFor(async () => expect(await bench.store.pendingCards()).toBe(0));
+    expect(bench.calls.map(({ at }) => at)).toEqual([0, 0, 0, 0]);
+  });
+
+  test('a card that was deleted while it still says something is posted anew, and edited there from then on', async () => {
+    const bench = await aBench();
+    await bench.outbox.idle();
+    bench.answers.push({ kind: 'gone', reason: 'deleted' }, { kind: 'delivered', externalId: 'x-new' });
+    await running(bench);
+    await bench.outbox.idle();
+    expect(bench.calls.map(({ verb }) => verb)).toEqual(['post', 'edit', 'post']);
+    expect(await bench.store.findCard(`card-of-${RUN_A}`)).toMatchObject({ externalId: 'x-new', deliveredRevision: 3 });
+  });
+
+  test('two runs share the edits that one may have', async () => {
+    const bench = await aBench();
+    await running(bench);
+    const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
+    await bench.store.addCard({ id: 'twin', subject: { kind: 'run', run: RUN_A }, address, parent: null });
+    await bench.outbox.idle();
+    for (let at = 0; at < 20; at += 1) {
+      await bench.store.touchCard('twin');
+      await bench.store.touchCard(`card-of-${RUN_A}`);
+      await bench.outbox.idle();
+    }
+    const edits = bench.calls.filter(({ verb }) => verb === 'edit').map(({ at }) => at);
+    const busiest = Math.max(...edits.map((from) => edits.filter((at) => at >= from && at < from + 60_000).length));
+    expect(busiest).toBeLessThanOrEqual(34);
   });
 
   test('gives up a card whose place is gone, with its lines', async () => {

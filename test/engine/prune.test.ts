@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
-import type { Run } from '../../src/domain/run.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { prunable } from '../../src/engine/prune.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
@@ -15,7 +15,7 @@ async function aged(ageDays: number, id: string, changes: Partial<Run> = {}): Pr
   return { ...ended, id: requireRunId(id), createdAt: at, startedAt: at, endedAt: at, ...changes };
 }
 
-describe('back-ups that policy lets go', () => {
+describe('backups that policy lets go', () => {
   test('are both old and beyond the newest, the run that just succeeded among these', async () => {
     const now = (await aged(0, 'r000000')).createdAt;
     const runs = await Promise.all([

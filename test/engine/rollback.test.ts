@@ -1,8 +1,9 @@
 /** Undoing a run through the engine: before LXD took the file it goes, afterwards all members go forward together; never SQL. */
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
+import { whyOf } from '../support/why.ts';
 
 const UNDOING = requireRunId('rundo01');
 
@@ -21,7 +22,7 @@ async function leftAFile(): Promise<Rig> {
   expect((await rig.runner.start(RUN)).state).toBe('aborted');
   rig.world.onExec = null;
   expect(rig.world.member('m1').patch).toBe(true);
-  expect((await rig.run()).explanation).toContain('is not known');
+  expect(whyOf(await rig.run())).toContain('is not known');
   return rig;
 }
 
@@ -32,13 +33,14 @@ describe('a rollback', () => {
     await undo(rig);
     const sent = rig.world.sent.length;
     const run = await rig.runner.start(UNDOING);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(rig.world.members.map(({ build, row, daemon }) => [build, row, daemon])).toEqual(
       Array(3).fill(['5.21.3', 402, 'serving']),
     );
     const kinds = new Set(rig.world.sent.slice(sent).map((text) => text.split('@')[0]));
-    expect([...kinds]).toEqual(['back-up', 'refresh', 'await-ready']);
-    expect(await rig.run()).toMatchObject({ state: 'rolled-back', explanation: `${UNDOING} undid it.` });
+    expect([...kinds]).toEqual(['back-up', 'ask-snapd', 'refresh', 'await-ready']);
+    const undone = await rig.run();
+    expect([undone.state, whyOf(undone)]).toEqual(['rolled-back', `${UNDOING} undid it.`]);
   });
 
   test('of a run whose file LXD has not taken removes that file, and changes nothing else', async () => {
@@ -46,7 +48,7 @@ describe('a rollback', () => {
     await undo(rig);
     const sent = rig.world.sent.length;
     const run = await rig.runner.start(UNDOING);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(rig.world.sent.slice(sent)).toEqual(['remove-patch@m1', 'remove-patch@m2', 'remove-patch@m3']);
     expect(rig.world.members.map(({ patch, row }) => [patch, row])).toEqual(Array(3).fill([false, 402]));
     expect((await rig.run()).state).toBe('rolled-back');

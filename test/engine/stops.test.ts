@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RUN } from '../support/planning.ts';
 import { aRig, type Rig } from '../support/engine.ts';
+import { whyOf } from '../support/why.ts';
 
 async function abortAt(rig: Rig, text: string): Promise<void> {
   rig.world.onExec = async (sent) => {
@@ -17,7 +18,7 @@ describe('an abort', () => {
     expect(run.state).toBe('aborted');
     expect([...rig.world.sent].sort()).toEqual(['back-up@m1', 'back-up@m2', 'back-up@m3']);
     expect(run.steps.filter(({ state }) => state === 'done')).toHaveLength(3);
-    expect(run.explanation).toContain('console:bob aborted it');
+    expect(whyOf(run)).toContain('console:bob aborted it');
   });
 
   test('takes our own patch away that LXD has not taken', async () => {
@@ -36,7 +37,7 @@ describe('an abort', () => {
     });
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('aborted');
-    expect(run.explanation).toContain('console:bob aborted it');
+    expect(whyOf(run)).toContain('console:bob aborted it');
   });
 
   test('that comes between the last look at the run and the intent is honoured', async () => {
@@ -48,16 +49,15 @@ describe('an abort', () => {
     expect(rig.world.sent).toEqual([]);
   });
 
-  test('of a run whose worker was lost with a broken store ends it, without sending a step', async () => {
+  test('of a run whose worker was lost with a broken store finds it paused, and sends no step', async () => {
     const rig = await aRig();
     const recordOutcome = rig.store.recordOutcome.bind(rig.store);
     rig.store.recordOutcome = () => Promise.reject(new Error('disk full'));
-    await expect(rig.runner.start(RUN)).rejects.toThrow('disk full');
+    expect((await rig.runner.start(RUN)).state).toBe('paused');
     rig.store.recordOutcome = recordOutcome;
     const before = rig.world.sent.length;
-    expect((await rig.runner.start(RUN)).state).toBe('running');
     await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
-    expect((await rig.runner.start(RUN)).state).toBe('aborted');
+    expect((await rig.runner.start(RUN)).state).toBe('paused');
     expect(rig.world.sent).toHaveLength(before);
   });
 
@@ -69,7 +69,7 @@ describe('an abort', () => {
       },
     });
     await abortAt(rig, 'back-up@m1');
-    expect((await rig.runner.start(RUN)).explanation).toContain('still held by this run on m3');
+    expect(whyOf(await rig.runner.start(RUN))).toContain('still held by this run on m3');
   });
 
   test('does not claim a hold that may never have come about', async () => {
@@ -81,7 +81,7 @@ describe('an abort', () => {
     });
     rig.world.mishap('hold-refreshes', 'm3', { kind: 'lost', effect: false });
     rig.world.blindLook = 'unknown';
-    const { explanation } = await rig.runner.start(RUN);
+    const explanation = whyOf(await rig.runner.start(RUN));
     expect(explanation).toContain('Whether refreshes are held by this run on m3 is not known: snap list lxd says so');
     expect(explanation).not.toContain('still held');
   });
@@ -112,7 +112,7 @@ describe('a run is stale, and sends nothing, when', () => {
     change(rig);
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('stale');
-    expect(run.explanation).toContain('/lxd recover prod');
+    expect(whyOf(run)).toContain('/lxd recover prod');
     expect(rig.world.sent).toEqual([]);
   });
 
@@ -137,7 +137,7 @@ describe('a step that fails', () => {
     rig.world.mishap('back-up', 'm2', { kind: 'exit', code: 5 });
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('failed');
-    expect(run.explanation).toContain('"Back up the database directory" failed on m2 (1-back-up)');
+    expect(whyOf(run)).toContain('"Back up the database directory" failed on m2 (1-back-up)');
     expect(rig.world.sent.some((text) => text.startsWith('write'))).toBe(false);
   });
 
@@ -147,7 +147,9 @@ describe('a step that fails', () => {
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('paused');
     expect(rig.world.member('m1').patch).toBe(false);
-    expect(run.explanation).toContain('No patch file of rtest01 is left on m1');
+    expect(whyOf(run)).not.toContain('No patch file');
+    const notes = (await rig.store.listTimeline({ run: RUN })).map(({ text }) => text);
+    expect(notes).toContain('No patch file of rtest01 is left on m1.');
   });
 });
 
@@ -158,7 +160,12 @@ describe('the verification', () => {
       ({ world }) => void (world.member('m1').facts = { instances: { running: [] } }),
       'instances on m1 ended',
     ],
-    ['LXCFS is another process', ({ world }) => void (world.member('m2').facts = { lxcfsPid: 7 }), 'LXCFS on m2'],
+    [
+      'LXCFS ended under a container',
+      ({ world }) =>
+        void (world.member('m1').facts = { instances: { running: [{ pid: 4711, name: 'c1', lxcfs: null }] } }),
+      'LXCFS has ended on m1',
+    ],
     [
       'snapd refreshed a member',
       ({ world }) =>
@@ -184,7 +191,7 @@ describe('the verification', () => {
   ])('pauses the run when %s', async (_name, change, text) => {
     const rig = await aRig({
       prepare: (world) => {
-        world.member('m1').facts = { instances: { running: [{ pid: 4711, name: 'c1' }] } };
+        world.member('m1').facts = { instances: { running: [{ pid: 4711, name: 'c1', lxcfs: 900 }] } };
       },
     });
     rig.world.onExec = (sent) => {
@@ -192,7 +199,7 @@ describe('the verification', () => {
     };
     const run = await rig.runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(run.explanation).toContain(text);
+    expect(whyOf(run)).toContain(text);
     expect((await rig.store.listTimeline({ run: RUN })).some(({ kind }) => kind === 'verify-failed')).toBe(true);
   });
 
@@ -206,8 +213,8 @@ describe('the verification', () => {
       if (sent === 'remove-patch@m3') rig.world.member('m1').facts = { instances: { running: [] } };
     };
     const run = await rig.runner.start(RUN);
-    expect(run.explanation).toContain('instances on m1 ended');
-    expect(run.explanation).not.toContain('heartbeat');
+    expect(whyOf(run)).toContain('instances on m1 ended');
+    expect(whyOf(run)).not.toContain('heartbeat');
   });
 
   test('waits no longer than three heartbeats and a little', async () => {
@@ -228,7 +235,7 @@ describe('a patch that LXD took and rolled back', () => {
     const rig = await aRig();
     rig.world.rollBacks = 2;
     const run = await rig.runner.start(RUN);
-    expect(run.state, run.explanation ?? '').toBe('succeeded');
+    expect(run.state, whyOf(run)).toBe('succeeded');
     expect(rig.world.member('m1').writes).toBe(3);
   });
 

@@ -1,6 +1,7 @@
 /** What the members' answers to the marker's texts mean, one by one and together. */
 import { expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import { runWords } from '../../src/words/runs/run.ts';
 import { createMarkers, type Markers } from '../../src/engine/markers.ts';
 import type { ExecOutcome } from '../../src/ports/transport.ts';
 import { aCluster } from '../support/cluster.ts';
@@ -56,7 +57,7 @@ test('placed on one, somebody else’s on another, no answer from the third: ref
   const { markers, asked } = markersOver({ m1: [placed], m2: [theirs], m3: [LOST] });
   const answer = await markers.take(claim);
   expect(answer).toMatchObject({ kind: 'refused' });
-  expect(answer.kind === 'refused' && answer.reasons.join()).toContain('aaaa0000aaaa0000 for its run r999999');
+  expect(answer.kind === 'refused' && runWords(answer.reasons)).toContain('aaaa0000aaaa0000 for its run r999999');
   // A lost answer is asked for again, since the text finds its own marker; not more than three times.
   expect(asked.filter((name) => name === 'm3')).toHaveLength(3);
 });
@@ -68,7 +69,7 @@ test('a lost answer that comes at the second time counts', async () => {
 
 test('a member that can not be reached is named, and no conflict', async () => {
   const { markers, asked } = markersOver({ m1: [placed], m2: [NO_ROUTE], m3: [placed] });
-  expect(await markers.take(claim)).toMatchObject({ kind: 'held', silent: ['m2 did not answer.'] });
+  expect(await markers.take(claim)).toMatchObject({ kind: 'held', silent: ['m2'] });
   expect(asked.filter((name) => name === 'm2')).toHaveLength(1);
 });
 
@@ -83,7 +84,5 @@ test('a marker of this installation gives way only when its run is known to have
 test('what could not be taken away is named', async () => {
   const gone = said('drop-marker status=done', 0);
   const { markers } = markersOver({ m1: [gone], m2: [LOST], m3: [gone] });
-  const [sentence, ...others] = await markers.drop(cluster, members, run);
-  expect(sentence).toContain('could not be taken away on m2');
-  expect(others).toEqual([]);
+  expect(await markers.drop(cluster, members, run)).toEqual(['m2']);
 });

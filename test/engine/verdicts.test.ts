@@ -1,10 +1,11 @@
 /** A paused run and the person's word on it, typed or pressed: the same comes of both. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Run } from '../../src/domain/run.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { loopAll } from '../support/situations.ts';
 import { createSystem, type Disk, type System } from './model/system.ts';
+import { whyOf } from '../support/why.ts';
 
 let system: System;
 afterEach(() => system.close());
@@ -24,14 +25,14 @@ async function pausedAtWrite(healingS = 0): Promise<Run> {
   await system.type('bob', 'approve --no-wait');
   await system.settle();
   const run = await newest();
-  expect(run.state, run.explanation ?? '').toBe('paused');
+  expect(run.state, whyOf(run)).toBe('paused');
   return run;
 }
 
 const WAYS: readonly (readonly [string, string, string])[] = [
-  ['retry', 'resume retry', 'Retry on m1: write the guarded patch'],
-  ['done', 'resume done', 'Take as done on m1: write the guarded patch'],
-  ['abort', 'abort', 'Abort'],
+  ['retry', 'resume retry', 'Try step 2 again'],
+  ['done', 'resume done', 'Step 2 is done'],
+  ['abort', 'abort', 'Stop here'],
 ];
 
 describe.each(WAYS)('%s', (verdict, words, label) => {
@@ -41,16 +42,20 @@ describe.each(WAYS)('%s', (verdict, words, label) => {
     expect(buttons.map((button) => button.label)).toContain(label);
     // The rows were put right by hand, where somebody says that it is done.
     if (verdict === 'done') for (const member of system.members.cluster.members) member.row = 387;
-    if (how === 'typed') await system.type('alice', words);
-    else await system.press('alice', buttons.find((button) => button.label === label)!.token);
+    // A word for what Lockstep did not see takes an approver; she asked for the run herself.
+    const who = verdict === 'done' ? 'bob' : 'alice';
+    if (how === 'typed') await system.type(who, words);
+    else await system.press(who, buttons.find((button) => button.label === label)!.token);
     await system.settle();
     const run = await newest();
     const step = run.steps.find(({ id }) => id === '2-write-patch');
     const writes = system.events.filter((event) => event.kind === 'exec' && event.step === 'write-patch@m1');
-    expect([run.state, step?.state], run.explanation ?? '').toEqual(
-      verdict === 'abort' ? ['aborted', 'unknown'] : ['succeeded', 'done'],
-    );
-    if (verdict === 'done') expect(step?.note).toContain('taken as done by console:alice');
+    expect([run.state, step?.state], whyOf(run)).toEqual([
+      verdict === 'abort' ? 'aborted' : verdict === 'done' ? 'accepted' : 'succeeded',
+      verdict === 'abort' ? 'unknown' : 'done',
+    ]);
+    if (verdict === 'done')
+      expect(step?.note).toEqual({ code: 'word', by: expect.stringContaining('console:bob') as string });
     expect(writes).toHaveLength(verdict === 'retry' ? 2 : 1);
     expect(system.markers.held.size).toBe(0);
     expect(system.errors).toEqual([]);
@@ -65,12 +70,24 @@ describe.each(WAYS)('%s', (verdict, words, label) => {
   });
 });
 
+test('the requester alone gets no success by her word, however often she says it', async () => {
+  const paused = await pausedAtWrite();
+  const button = system.buttons(paused).find(({ label }) => label.endsWith('is done'))!;
+  for (let times = 0; times < 5; times += 1) {
+    await system.type('alice', 'resume done');
+    await system.press('alice', button.token);
+    await system.settle();
+  }
+  expect(await newest()).toMatchObject({ state: 'paused' });
+  expect(system.answers.at(-1)).toMatchObject({ kind: 'refusal', code: 'not-allowed' });
+});
+
 test('an abort of a paused run says on its card that healing is still off, and how to put it back', async () => {
   await pausedAtWrite(300);
   await system.type('alice', 'abort');
   await system.settle();
   const run = await newest();
   expect(run.state).toBe('aborted');
-  expect(run.explanation).toContain('console:alice');
-  expect(run.explanation).toContain('lxc config set cluster.healing_threshold 300');
+  expect(whyOf(run)).toContain('console:alice');
+  expect(whyOf(run)).toContain('lxc config set cluster.healing_threshold 300');
 });

@@ -14,6 +14,8 @@ export interface FaultCase {
   /** Every command of a member starts so many seconds late. */
   readonly lateS?: number;
   readonly strike: (world: World, run: PlanOf) => Promise<void> | void;
+  /** The process that met the fault is killed after so many seconds, where it would wait for as long as its markers live. */
+  readonly killAfterS?: number;
   /** Takes the fault away; what is not said here is mended before every case. */
   readonly undo?: (world: World, run: PlanOf) => Promise<void> | void;
   /** How the run may stand when the process that met the fault has ended. */
@@ -104,7 +106,7 @@ export const FAULTS: readonly FaultCase[] = [
     says: /sudo/i,
   },
   {
-    ...base('the disk is full at the back-up'),
+    ...base('the disk is full at the backup'),
     at: BACK_UP,
     lateS: 3,
     strike: (world, { members }) => all(members, (name) => fillUp(world, name)),
@@ -122,14 +124,26 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['paused'],
     says: /space|disk|room/i,
   },
+  ...[6, 60].map((seconds) =>
+    ownTrouble(`the disk of Lockstep itself is full for ${seconds} s`, (world) => {
+      world.fillData();
+      setTimeout(() => world.makeRoom(), seconds * 1000);
+    }),
+  ),
   {
-    ...base('the disk of Lockstep itself is full'),
-    at: BACK_UP,
-    lateS: 3,
-    strike: (world) => world.fillData(),
+    ...ownTrouble('the disk of Lockstep itself is full for good, until somebody ends it and makes room', (world) =>
+      world.fillData(),
+    ),
+    killAfterS: 60,
     undo: (world) => world.makeRoom(),
-    ends: ['running', 'paused'],
+    ends: ['running'],
   },
+  ...[1, 8, 60].map((seconds) =>
+    ownTrouble(`another process locks Lockstep's database for ${seconds} s`, (world) => {
+      const release = world.lockData();
+      setTimeout(release, seconds * 1000);
+    }),
+  ),
   {
     ...base('a member loses its power between stop and start'),
     strategy: 'stop-patch-start',
@@ -191,6 +205,17 @@ function base(name: string): FaultCase {
     ends: ['succeeded', 'paused'],
     says: /./,
     then: ['succeeded'],
+  };
+}
+
+/** Right after every LXD was stopped, where a run that strands does the most harm. */
+function ownTrouble(name: string, strike: FaultCase['strike']): FaultCase {
+  return {
+    ...base(name),
+    strategy: 'stop-patch-start',
+    at: { step: 'stop-not-ready', state: 'done' },
+    strike,
+    ends: ['succeeded'],
   };
 }
 

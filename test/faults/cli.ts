@@ -1,49 +1,81 @@
 /**
- * `npm run faults [-- NAME…]`: everything that can go wrong around a recovery, on real LXD daemons over real SSH. Prints what the
- * card said and how it ended; exits 1 when a run was called a success that was none, or ended as it must not. Needs root.
+ * `npm run faults [-- NAME…]`: everything that can go wrong around a recovery, on real LXD daemons over real SSH, and what can become of the
+ * installation that runs it. Prints what the card said and how it ended; exits 1 when a run was called a success that was none, or ended
+ * as it must not. `--lives` plays only what becomes of the installation, `--jobs 2` on so many labs at once; `--busy 20` so many
+ * recoveries in a row while every core is busy. Needs root.
  */
+import { parseArgs } from 'node:util';
 import { setup } from '../lab/support/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
+import { LIVES } from '../matrix/lives.ts';
+import { runBusy } from './busy.ts';
 import { FAULTS } from './cases.ts';
+import { runLife } from './lives.ts';
 import { type FaultReport, runFault } from './run-case.ts';
-import { openWorld } from './world.ts';
+import { openWorld, type World } from './world.ts';
 
 const LONGEST_CARD = 600;
 
+interface Case {
+  readonly name: string;
+  readonly run: (world: World) => Promise<FaultReport>;
+}
+
+const OF_THE_RUN: readonly Case[] = FAULTS.map((one) => ({ name: one.name, run: (world) => runFault(world, one) }));
+const OF_THE_INSTALLATION: readonly Case[] = LIVES.map((life) => ({
+  name: life.name,
+  run: (world) => runLife(world, life),
+}));
+
 process.exitCode = await main(process.argv.slice(2));
 
-async function main(words: readonly string[]): Promise<number> {
+async function main(args: readonly string[]): Promise<number> {
+  const options = { busy: { type: 'string' }, jobs: { type: 'string' }, lives: { type: 'boolean' } } as const;
+  const { positionals: words, values } = parseArgs({ args: [...args], options, allowPositionals: true });
   if (process.getuid?.() !== 0) {
     process.stderr.write('faults: needs root on Debian, as the lab does\n');
     return 2;
   }
-  const chosen = FAULTS.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
+  if (values.busy !== undefined) {
+    await setup();
+    return (await runBusy(Number(values.busy))) ? 0 : 1;
+  }
+  const cases = values.lives === true ? OF_THE_INSTALLATION : [...OF_THE_RUN, ...OF_THE_INSTALLATION];
+  const chosen = cases.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
   if (chosen.length === 0) {
     process.stderr.write(
-      `faults: none of them has that in its name:\n${FAULTS.map(({ name }) => `  ${name}`).join('\n')}\n`,
+      `faults: none of them has that in its name:\n${cases.map(({ name }) => `  ${name}`).join('\n')}\n`,
     );
     return 2;
   }
   await setup();
-  const world = await openWorld();
   const reports: FaultReport[] = [];
+  const worlds: World[] = [];
+  const closeAll = (): Promise<unknown> => Promise.all(worlds.splice(0).map((world) => world.close()));
   const interrupted = (): void => {
-    void world.close().finally(() => process.exit(130));
+    void closeAll().finally(() => process.exit(130));
   };
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted);
-  try {
-    for (const one of chosen) {
-      const report = await runFault(world, one).catch((error: unknown) => broken(one.name, error));
+  const left = [...chosen];
+  const play = async (world: World): Promise<void> => {
+    for (let one = left.shift(); one !== undefined; one = left.shift()) {
+      const { name } = one;
+      const report = await one.run(world).catch((error: unknown) => broken(name, error));
       reports.push(report);
       print(report);
     }
+  };
+  try {
+    // One after the other: each looks for a network that is free.
+    while (worlds.length < Math.min(Number(values.jobs ?? 1), chosen.length)) worlds.push(await openWorld());
+    await Promise.all(worlds.map(play));
   } finally {
-    await world.close();
+    await closeAll();
     removeDirectories();
   }
   const bad = reports.filter(({ wrong }) => wrong.length > 0).length;
-  process.stdout.write(`\n${reports.length - bad} of ${reports.length} faults ended as they may\n`);
-  return bad === 0 ? 0 : 1;
+  process.stdout.write(`faults: ${reports.length - bad} passed, ${bad} failed\n`);
+  return bad === 0 && reports.length === chosen.length ? 0 : 1;
 }
 
 /** What goes wrong around a case is a wrong end of it. */
@@ -55,7 +87,7 @@ function broken(name: string, error: unknown): FaultReport {
 function print({ name, states, card, wrong, tookMs }: FaultReport): void {
   const lines = [
     `${wrong.length === 0 ? 'ok ' : 'BAD'} ${name}: ${states.join(', then ')} (${(tookMs / 1000).toFixed(0)} s)`,
-    `      card: ${card.slice(0, LONGEST_CARD)}`,
+    ...(card === '' ? [] : [`      card: ${card.slice(0, LONGEST_CARD)}`]),
     ...wrong.map((text) => `      WRONG: ${text}`),
   ];
   process.stdout.write(`${lines.join('\n')}\n`);

@@ -35,6 +35,8 @@ export async function runFault(world: World, one: FaultCase): Promise<FaultRepor
   const of = planOf(world, plan);
   await running.seen(`${one.at.step} is ${one.at.state}`, strikesAt(one));
   await one.strike(world, of);
+  const { killAfterS } = one;
+  if (killAfterS !== undefined) setTimeout(() => running.child.kill('SIGKILL'), killAfterS * 1000);
   const first = await running.ended;
   const state = stateOf(first);
   const wrong: string[] = [];

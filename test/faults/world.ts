@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory } from '../lab/support/cluster.ts';
 import { type Cable, layCable } from './cable.ts';
@@ -16,6 +17,8 @@ export interface World {
   /** Nothing more fits beside Lockstep's database, until `makeRoom`. */
   fillData(): void;
   makeRoom(): void;
+  /** Takes the write lock of Lockstep's database, as a backup does; gives what lets go of it. */
+  lockData(): () => void;
   /** Cables as new, an empty data directory. */
   renew(): void;
   close(): Promise<void>;
@@ -54,6 +57,11 @@ export async function openWorld(): Promise<World> {
       }
     },
     makeRoom: () => rmSync(filler, { force: true }),
+    lockData() {
+      const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+      database.exec('BEGIN IMMEDIATE');
+      return () => database.close();
+    },
     renew() {
       for (const each of cables.values()) each.mend();
       execFileSync('umount', [data]);

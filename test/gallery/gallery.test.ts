@@ -7,6 +7,7 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { checkMessage as checkDiscord } from '../support/discord/check-message.ts';
 import { checkMessage as checkSlack, checkView } from '../support/slack/check-message.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { budgetOf, phoneLines } from './budget.ts';
 import { writeIncident } from './incident-page.ts';
 import { pageOf } from './page.ts';
 import { nameOf } from './people.ts';
@@ -42,6 +43,15 @@ describe('the gallery', () => {
     const elsewhere = slack.filter(({ place }) => place === 'home').flatMap((picture) => picture.views);
     const shown = new Set([...discord.flatMap((picture) => picture.views), ...elsewhere]);
     expect([...shown].toSorted()).toEqual(views.toSorted());
+  });
+
+  test('shows no card that is longer than a tired person reads on a phone', () => {
+    const counted = [...slack, ...discord].flatMap((picture) => {
+      const most = budgetOf(picture);
+      return most === null ? [] : [{ id: picture.id, most, lines: phoneLines(picture.rendered.message) }];
+    });
+    expect(counted.length).toBeGreaterThan(40);
+    expect(counted.filter(({ lines, most }) => lines > most)).toEqual([]);
   });
 
   test('has one picture of each name', () => {

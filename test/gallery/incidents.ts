@@ -8,10 +8,16 @@ import { createStage, type ChatPlatform, type Said, type Stage } from './stage.t
 const GROUP = 'Incidents';
 
 export async function incidents(platform: ChatPlatform): Promise<readonly Picture[]> {
-  return [...(await life(platform)), ...(await homes(platform)), ...(await hostile(platform))];
+  return [
+    ...(await life(platform)),
+    ...(await mended(platform)),
+    ...(await homes(platform)),
+    ...(await hostile(platform)),
+  ];
 }
 
-const isCard = ({ rendered }: Said): boolean => rendered.message.summary.startsWith('Incident ');
+const isCard = ({ rendered }: Said): boolean =>
+  rendered.data === null && rendered.message.blocks[0]?.kind === 'heading';
 
 async function life(platform: ChatPlatform): Promise<readonly Picture[]> {
   const stage = createStage({ platform, observation: downgradedAll() });
@@ -46,6 +52,34 @@ async function life(platform: ChatPlatform): Promise<readonly Picture[]> {
       await listed(stage),
       hasData('incidents'),
     ),
+  ];
+}
+
+/** The card as it goes with the recovery: asked for, under way, paused. */
+async function mended(platform: ChatPlatform): Promise<readonly Picture[]> {
+  const stage = createStage({ platform });
+  const named = { group: GROUP, views: ['incidentMessage'], place: 'channel' } as const;
+  const asked = await stage.say('ada', 'recover prod --reason "taken back after the upgrade"');
+  stage.time.advance(185_000);
+  await stage.say('ben', 'approve');
+  const pictures: Picture[] = [];
+  stage.fake.onExec = async (sent) => {
+    if (sent !== 'await-patch-consumed@m1' || pictures.length > 0) return;
+    const rendered = await stage.incidentCard();
+    pictures.push({ ...named, id: 'incident-recovering', title: 'Its recovery is under way', rendered });
+  };
+  stage.fake.mishap('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
+  await stage.work();
+  const paused = {
+    ...named,
+    id: 'incident-paused',
+    title: 'Its recovery is paused',
+    rendered: await stage.incidentCard(),
+  };
+  return [
+    pictureOf({ ...named, id: 'incident-asked', title: 'An approval is needed' }, asked, isCard),
+    ...pictures,
+    paused,
   ];
 }
 

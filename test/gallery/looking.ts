@@ -1,7 +1,7 @@
 /** Pictures of looks: status, explanation, check, doctor, help. */
 import { askedMessage, askingMessage } from '../../src/chat/views/status.ts';
 import { absentMessage } from '../../src/chat/views/absent.ts';
-import type { ClusterObservation, LogFact } from '../../src/domain/observation.ts';
+import type { ClusterObservation, LogFact } from '../../src/domain/facts/observation.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { downgradedAll, downgradedOne } from '../support/planning.ts';
@@ -21,12 +21,12 @@ export async function looking(platform: ChatPlatform): Promise<readonly Picture[
     await status(platform, 'status-partial', 'Status: a member answered in part', partial()),
     ...asking(),
     ...(await watched(platform)),
-    await since(platform),
+    ...(await since(platform)),
     await explained(platform),
     await checked(platform, 'check-safe', 'Check: safe', inStep(), 'check prod --to 5.21.3'),
     await checked(platform, 'check-unsafe', 'Check: unsafe', inStep(), 'check prod --to 5.21.1'),
-    await doctor(platform, 'doctor', 'Doctor: something fails'),
-    await doctor(platform, 'doctor-well', 'Doctor: all well'),
+    ...(await doctor(platform, 'doctor', 'Doctor: something fails')),
+    ...(await doctor(platform, 'doctor-well', 'Doctor: all well')),
     ...(await help(platform)),
   ];
 }
@@ -116,7 +116,7 @@ async function watched(platform: ChatPlatform): Promise<readonly Picture[]> {
   return [pictureOf(named, await stage.say('ada', 'watch list'), hasData('watch'))];
 }
 
-async function since(platform: ChatPlatform): Promise<Picture> {
+async function since(platform: ChatPlatform): Promise<readonly Picture[]> {
   const stage = createStage({ platform, observation: downgradedAll() });
   await stage.say('ada', 'incident open prod Customers cannot start containers');
   stage.time.advance(90_000);
@@ -127,7 +127,11 @@ async function since(platform: ChatPlatform): Promise<Picture> {
     title: 'Status, and what happened lately',
     views: ['statusMessage'],
   };
-  return pictureOf(named, said, hasData('status'));
+  const past = { id: 'past', group: GROUP, title: 'What happened lately, in its thread', views: ['pastMessage'] };
+  return [
+    pictureOf(named, said, hasData('status')),
+    pictureOf(past, said, ({ rendered }) => rendered.message.summary.includes('the last 2 h')),
+  ];
 }
 
 /** Somebody took a higher release on one member: hundreds of names and lines, more than a message takes. */
@@ -162,7 +166,11 @@ async function checked(
   return pictureOf({ id, group: GROUP, title, views: ['checkMessage'] }, said, hasData('check'));
 }
 
-async function doctor(platform: ChatPlatform, id: 'doctor' | 'doctor-well', title: string): Promise<Picture> {
+async function doctor(
+  platform: ChatPlatform,
+  id: 'doctor' | 'doctor-well',
+  title: string,
+): Promise<readonly Picture[]> {
   const target = 'lockstep';
   const checks = ['configuration', 'data-directory', 'disk', 'database'].map(
     (check) => ({ id: check, target, state: 'ok', next: null }) as const,
@@ -174,7 +182,16 @@ async function doctor(platform: ChatPlatform, id: 'doctor' | 'doctor-well', titl
       : ({} as Record<string, Omit<MemberSpec, 'name'>>);
   const observation = observationOf({ members: three({ build: '5.21.2' }, each) });
   const said = await createStage({ platform, observation, checks }).say('ada', 'doctor');
-  return pictureOf({ id, group: GROUP, title, views: ['doctorMessage'] }, said);
+  const card = pictureOf({ id, group: GROUP, title, views: ['doctorMessage'] }, said);
+  const [, whole] = said;
+  if (whole === undefined) return [card];
+  const named = {
+    id: `${id}-detail`,
+    group: GROUP,
+    title: 'All checks, in its thread',
+    views: ['doctorDetailMessage'],
+  };
+  return [card, pictureOf(named, [whole])];
 }
 
 async function help(platform: ChatPlatform): Promise<readonly Picture[]> {

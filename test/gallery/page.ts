@@ -1,4 +1,5 @@
 /** All pictures of one platform as one HTML file that needs nothing else: an index, then each card in each of the platform's frames. */
+import { budgetOf, phoneLines } from './budget.ts';
 import { discordBody, discordQuestions } from './discord-html.ts';
 import { element, escapeHtml } from './html.ts';
 import { PICTURED_AT } from './looking.ts';
@@ -47,11 +48,18 @@ function articleOf(platform: ChatPlatform, picture: Picture): string {
   const push = platform === 'slack' ? [`Notification: ${slackSummary(picture)}`] : [];
   const words = [...push, ...asks.map((ask) => `A click asks first: ${ask}`)];
   const notes = words.map((line) => element('p', '', line)).join('');
-  const head = element('h3', '', escapeHtml(picture.title));
+  const head = element('h3', '', escapeHtml(`${picture.title} (${countWords(picture)})`));
   return `<article id="${picture.id}">${head}${element('div', 'frames', frames.join(''))}${notes}</article><br>`;
 }
 
-function messageOf({ place }: Picture, body: string): string {
+/** `9 of 12 lines` of a phone; without the second where it is read at length. */
+export function countWords(picture: Picture): string {
+  const [lines, most] = [phoneLines(picture.rendered.message), budgetOf(picture)];
+  return most === null ? `${lines} lines` : `${lines} of ${most} lines`;
+}
+
+/** A message as it stands in a channel, with its face and its time. */
+export function messageOf({ place }: Picture, body: string): string {
   if (place === 'home') return element('div', 'home message', element('div', 'body', body));
   const mark = PLACES[place] === '' ? '' : element('div', 'mark', PLACES[place]);
   const time = new Date(PICTURED_AT).toISOString().slice(11, 16);

@@ -1,5 +1,5 @@
 /** The people of the pictures, as each platform knows them. */
-import type { Person } from '../../src/domain/person.ts';
+import type { Person } from '../../src/domain/policy/person.ts';
 import type { ChatPlatform } from './stage.ts';
 
 /** ada and ben operate, ben and cleo approve, cleo may break the glass, dan may only look. */

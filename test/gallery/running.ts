@@ -1,10 +1,12 @@
 /** Pictures of recoveries: plans, refusals, the run's card in each of its states. */
 import { runMessage } from '../../src/chat/views/run.ts';
-import type { Run } from '../../src/domain/run.ts';
+import { entryMessage, milestoneMessage } from '../../src/chat/views/timeline.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { UNREACHABLE } from '../support/observation.ts';
 import { deadRow, downgradedAll } from '../support/planning.ts';
 import { hasData, pictureOf, pictureOfMessage, type Picture } from './picture.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
+import { because } from '../support/why.ts';
 
 const PLANS = 'Planning';
 const RUNS = 'Running';
@@ -29,8 +31,10 @@ async function plans(platform: ChatPlatform): Promise<readonly Picture[]> {
   const asked = await one.say('ada', RECOVER);
   await two.say('ada', RECOVER);
   const half = await two.say('ben', `approve ${(await two.newestRun()).id}`);
+  const whole = await one.say('ben', `runs ${(await one.newestRun()).id}`, 'thread-of-the-run');
   return [
     pictureOf({ id: 'plan', group: PLANS, title: 'A plan that waits for approval', views }, asked, hasData('plan')),
+    pictureOf({ id: 'plan-detail', group: PLANS, title: 'The plan in full', views: ['planDetailMessage'] }, whole),
     pictureOf({ id: 'plan-two', group: PLANS, title: 'One of two approvals is there', views }, half, hasData('run')),
     pictureOf(
       { id: 'plan-break-glass', group: PLANS, title: 'Break-glass: a member is given up', views },
@@ -79,6 +83,11 @@ async function approved(platform: ChatPlatform): Promise<Stage> {
   return stage;
 }
 
+const ACCEPTED = [
+  'Ben accepted the end as it is; what the verification missed stands in the timeline.',
+  'Found on the cluster now: m3 is not ready (critical).',
+].join(' ');
+
 async function goodRun(platform: ChatPlatform): Promise<readonly Picture[]> {
   const stage = await approved(platform);
   const pictures: Picture[] = [];
@@ -91,11 +100,18 @@ async function goodRun(platform: ChatPlatform): Promise<readonly Picture[]> {
   const run = await stage.work();
   const named = { group: RUNS, title: 'Succeeded', views: ['runMessage'] };
   pictures.push({ ...named, id: 'run-succeeded', place: 'channel', rendered: await stage.runCard() });
-  const undone: Run = { ...run, state: 'rolled-back', explanation: 'rk2x9a4 undid it.' };
+  const undone: Run = { ...run, state: 'rolled-back', explanation: because('rk2x9a4 undid it.') };
   pictures.push(
     pictureOfMessage(
       { ...named, id: 'run-rolled-back', title: 'Rolled back', place: 'channel' },
-      runMessage(undone, stage.time.clock.nowMs(), []),
+      runMessage({ run: undone, now: stage.time.clock.nowMs(), actions: [] }),
+    ),
+  );
+  const accepted: Run = { ...run, state: 'accepted', explanation: because(ACCEPTED) };
+  pictures.push(
+    pictureOfMessage(
+      { ...named, id: 'run-accepted', title: 'Accepted on a person’s word', place: 'channel' },
+      runMessage({ run: accepted, now: stage.time.clock.nowMs(), actions: [] }),
     ),
   );
   return [...pictures, ...(await records(stage, run))];
@@ -141,7 +157,7 @@ async function pausedRun(platform: ChatPlatform): Promise<readonly Picture[]> {
   const detail = await stage.say('ada', `runs ${run.id}`, 'thread-of-the-run');
   return [
     { ...named, id: 'run-paused', title: 'Paused: a person has to decide', rendered },
-    ...(milestone === undefined ? [] : [await milestonePicture(stage, milestone.sequence)]),
+    ...(milestone === undefined ? [] : await entryPictures(stage, milestone.sequence)),
     pictureOf(
       { id: 'run-paused-detail', group: RUNS, title: 'A paused run in full', views: ['runDetailMessage'] },
       detail,
@@ -149,12 +165,20 @@ async function pausedRun(platform: ChatPlatform): Promise<readonly Picture[]> {
   ];
 }
 
-async function milestonePicture(stage: Stage, sequence: number): Promise<Picture> {
-  const { entryMessage } = await import('../../src/chat/views/timeline.ts');
+async function entryPictures(stage: Stage, sequence: number): Promise<readonly Picture[]> {
   const entry = await stage.store.findTimelineEntry(sequence);
   if (entry === null) throw new Error('an entry that is on record is found');
-  const named = { id: 'milestone', group: RUNS, title: 'A milestone in the thread', views: ['entryMessage'] };
-  return pictureOfMessage({ ...named, place: 'thread' }, entryMessage(entry));
+  const named = { group: RUNS, place: 'thread' } as const;
+  return [
+    pictureOfMessage(
+      { ...named, id: 'milestone', title: 'A milestone in the thread', views: ['milestoneMessage'] },
+      milestoneMessage(entry),
+    ),
+    pictureOfMessage(
+      { ...named, id: 'entry', title: 'The same where there is no card', views: ['entryMessage'] },
+      entryMessage(entry),
+    ),
+  ];
 }
 
 /** Runs that ended without having done what was planned. */

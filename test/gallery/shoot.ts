@@ -34,13 +34,15 @@ export interface Shots {
   readonly chromium: string;
   /** Pages and the folders into which the pictures of their articles go. */
   readonly pages: readonly { readonly page: string; readonly folder: string }[];
+  /** `png` unless said; `webp` is a third of the size. */
+  readonly format?: 'png' | 'webp';
 }
 
 /** Resolves to the number of pictures. */
-export function shoot({ chromium, pages }: Shots): Promise<number> {
+export function shoot({ chromium, pages, format = 'png' }: Shots): Promise<number> {
   return withBrowser(chromium, async (send) => {
     let count = 0;
-    for (const { page, folder } of pages) count += await shootPage(send, page, folder);
+    for (const { page, folder } of pages) count += await shootPage(send, { page, folder, format });
     return count;
   });
 }
@@ -110,14 +112,17 @@ const BOXES = `document.fonts.ready.then(() => [...document.querySelectorAll('ar
   return { id: one.id, x: x + scrollX, y: y + scrollY, width, height };
 }))`;
 
-async function shootPage(send: Send, page: string, folder: string): Promise<number> {
+async function shootPage(
+  send: Send,
+  { page, folder, format }: Shots['pages'][number] & Required<Pick<Shots, 'format'>>,
+): Promise<number> {
   const { session, close } = await openPage(send, page, { width: 1900, height: 1000 });
   const answer = await evaluate(send, BOXES, session);
   const boxes = asList(asJson(asJson(answer)['result'])['value']).map(asJson);
   for (const { id, ...box } of boxes) {
     const clip = { ...box, scale: 1 };
-    const shot = await send('Page.captureScreenshot', { format: 'png', clip, captureBeyondViewport: true }, session);
-    writeFileSync(join(folder, `${asText(id)}.png`), Buffer.from(asText(shot['data']), 'base64'));
+    const shot = await send('Page.captureScreenshot', { format, clip, captureBeyondViewport: true }, session);
+    writeFileSync(join(folder, `${asText(id)}.${format}`), Buffer.from(asText(shot['data']), 'base64'));
   }
   await close();
   return boxes.length;

@@ -3,26 +3,27 @@
  * people would use them. Keeps whatever the app hands to a chat; renders nothing.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/inbound.ts';
-import { createSurface } from '../../src/app/create-surface.ts';
-import { documentCommands } from '../../src/app/docs.ts';
-import { createPresent } from '../../src/app/present.ts';
-import type { AppDeps, DoctorCheck } from '../../src/app/deps.ts';
-import type { ForeignNote } from '../../src/app/note.ts';
+import { createInbound } from '../../src/app/door/inbound.ts';
+import { createSurface } from '../../src/app/door/create-surface.ts';
+import { documentCommands } from '../../src/app/line/docs.ts';
+import { createPresent } from '../../src/app/run/present.ts';
+import type { AppDeps, DoctorCheck } from '../../src/app/call/deps.ts';
+import type { ForeignNote } from '../../src/app/incident/note.ts';
 import type { Message } from '../../src/chat/message.ts';
-import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/cluster.ts';
-import type { ClusterObservation } from '../../src/domain/observation.ts';
-import type { Person, Platform } from '../../src/domain/person.ts';
-import type { Run } from '../../src/domain/run.ts';
+import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/facts/cluster.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { Person, Platform } from '../../src/domain/policy/person.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { createRunner } from '../../src/engine/runner.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import type { Address, ChatPort, Rendered } from '../../src/ports/chat.ts';
-import type { Card, Store } from '../../src/ports/store.ts';
+import type { Store } from '../../src/ports/store.ts';
 import type { Ids } from '../../src/ports/system.ts';
 import { aCluster } from '../support/cluster.ts';
-import { SILENT } from '../support/engine.ts';
+import { SILENT } from '../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../support/fake-cluster.ts';
+import { deliverCards } from '../support/deliver-cards.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
 import { createFakeMarkers } from '../support/markers.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
@@ -47,6 +48,8 @@ export interface StageOptions {
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
   readonly helpNotes?: readonly string[];
+  /** What the store has, and who lays it ready. */
+  readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
   /** Real counts and names of LXD instead of the tests' short ones. */
   readonly realReleases?: boolean;
 }
@@ -65,6 +68,8 @@ export interface Stage {
   work(): Promise<Run>;
   /** The card of the newest run as it would be shown at this moment. */
   runCard(): Promise<Rendered>;
+  /** That of its incident. */
+  incidentCard(): Promise<Rendered>;
   newestRun(): Promise<Run>;
 }
 
@@ -97,7 +102,10 @@ export function createStage(options: StageOptions): Stage {
     log: SILENT,
     codeVersion: '0.1.0',
     failpoints: createFailpoints(),
+    whyLapsed: async () => null,
     onChange: () => undefined,
+    tell: () => undefined,
+    onStranded: () => undefined,
   });
   const approved: string[] = [];
   const deps: AppDeps = {
@@ -120,6 +128,7 @@ export function createStage(options: StageOptions): Stage {
     tokenKey: 'a key of the gallery',
     codeVersion: '0.1.0',
     localChecks: () => Promise.resolve(options.checks ?? []),
+    ...options.staging,
     docs: documentCommands(COMMANDS),
     helpNotes: options.helpNotes ?? [],
   };
@@ -137,7 +146,7 @@ export function createStage(options: StageOptions): Stage {
       body,
       detached: new AbortController().signal,
     });
-    await deliverCards(store, present, chat.port, time);
+    await deliverCards(store, present, chat.port, time.clock.nowMs());
     return chat.said.slice(from);
   };
   const newestRun = async (): Promise<Run> => {
@@ -162,13 +171,19 @@ export function createStage(options: StageOptions): Stage {
     async work() {
       const run = await newestRun();
       await runner.start(run.id);
-      await deliverCards(store, present, chat.port, time);
+      await deliverCards(store, present, chat.port, time.clock.nowMs());
       return newestRun();
     },
     async runCard() {
       const { id } = await newestRun();
       const rendered = await present.render({ kind: 'run', run: id });
       if (rendered === null) throw new Error('the run has no card');
+      return rendered;
+    },
+    async incidentCard() {
+      const { incident } = await newestRun();
+      const rendered = incident === null ? null : await present.render({ kind: 'incident', incident });
+      if (rendered === null) throw new Error('the incident has no card');
       return rendered;
     },
     newestRun,
@@ -200,32 +215,6 @@ function createListener(platform: ChatPlatform): { readonly port: ChatPort; read
     edit: (address, id, rendered) => take(address, rendered, id),
   };
   return { port, said };
-}
-
-/** What the outbox does, without its waiting and retrying. */
-async function deliverCards(
-  store: Store,
-  present: ReturnType<typeof createPresent>,
-  chat: ChatPort,
-  { clock }: FakeTime,
-): Promise<void> {
-  for (const card of await store.dueCards(clock.nowMs())) {
-    const rendered = await present.render(card.subject);
-    if (rendered === null) continue;
-    const address = { ...card.address, thread: await threadOf(store, card) };
-    const delivery =
-      card.externalId === null
-        ? await chat.post(address, rendered, card.id)
-        : await chat.edit(address, card.externalId, rendered);
-    if (delivery.kind !== 'delivered') throw new Error('a listener takes everything');
-    await store.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
-  }
-}
-
-async function threadOf(store: Store, card: Card): Promise<string | null> {
-  const parent = card.parent === null ? null : await store.findCard(card.parent);
-  if (parent === null) return card.address.thread;
-  return (await threadOf(store, parent)) ?? parent.externalId;
 }
 
 /** Ids as they look in earnest, the same at every making. */

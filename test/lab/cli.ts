@@ -2,19 +2,19 @@
  * `npm run lab COMMAND`: a real LXD cluster by hand. Owns the words of the command line and what they print; everything else
  * is in lab.ts and scenarios.ts.
  */
-import { attachLab, Lab } from './lab.ts';
-import { isRevision, REVISIONS } from './machines.ts';
+import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
 import { defaultPlace } from './shell.ts';
 
 const HELP = `A real LXD cluster on this machine, for trying Lockstep (needs root, Linux, Debian's lxd 5.0.2).
 
   npm run lab up [N]                 N members (3), clustered, on revision 502
+  npm run lab pair                   fetch Debian 13's LXD: the next lab has it beside Debian 12's, as revision 503
   npm run lab scenario NAME          from a healthy cluster into a named state (without NAME: list them)
   npm run lab reset                  every member back to where it was after "up"
   npm run lab show                   what each member says
   npm run lab sh MEMBER TEXT         run a shell text on a member as root
-  npm run lab rev MEMBER|all REV     put members on a revision by snap refresh: ${Object.keys(REVISIONS).join(', ')}
+  npm run lab rev MEMBER|all REV     put members on a revision by snap refresh (without REV: list them)
   npm run lab power-cycle MEMBER     cut its power and give it back
   npm run lab partition|heal MEMBER  pull its network cable, put it back
   npm run lab impact                 what happened to instances and LXCFS
@@ -23,6 +23,7 @@ const HELP = `A real LXD cluster on this machine, for trying Lockstep (needs roo
   npm run lab down                   take it all away
 
 Place: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (as 10.77.0), LOCKSTEP_LAB_TAG; two labs must differ in all three.
+Own builds: LOCKSTEP_LAB_BUILDS=DIR at "up", each as DIR/REVISION/lxd and DIR/REVISION/version, its libraries beside them.
 `;
 
 class UsageError extends Error {}
@@ -39,6 +40,10 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   reset: async () => {
     await attach().reset();
     return 'all members are ONLINE on 502';
+  },
+  pair: async () => {
+    await fetchPair();
+    return 'the next lab has revision 503';
   },
   scenario,
   show,
@@ -132,8 +137,8 @@ async function shell([name, ...text]: readonly string[]): Promise<string> {
 async function revision([who, wanted]: readonly string[]): Promise<string> {
   const lab = attach();
   const members = who === 'all' ? lab.members.map((member) => member.name) : [requireMember(lab, who)];
-  if (wanted === undefined || !isRevision(wanted)) {
-    throw new UsageError(`which revision? ${Object.keys(REVISIONS).join(', ')}`);
+  if (wanted === undefined || !lab.revisions.includes(wanted)) {
+    throw new UsageError(`which revision? ${lab.revisions.join(', ')}`);
   }
   await lab.refresh(members, wanted);
   return `${members.join(', ')}: refreshing to ${wanted}; see: npm run lab show`;

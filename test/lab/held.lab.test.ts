@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { newDirectory, removeDirectories } from './support/cluster.ts';
-import { describeEnd, lastOf, runConsole } from './support/console.ts';
+import { describeEnd, lastOf, runConsole, runUntilPlanned } from './support/console.ts';
 import { expectHealed } from './support/healed.ts';
 
 const MARKER = '/var/snap/lxd/common/lockstep/marker';
@@ -39,7 +39,7 @@ test('a held cluster is refused by name, and taken over after the deadline', { t
     text: expect.stringContaining('installation elsewhere-1 for its run r999999'),
   });
   await place(-1);
-  await say('alice', 'recover lab');
+  await runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands: ['recover lab'] });
   const ended = await say('bob', 'approve');
   expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
   await expectHealed(lab, 313);

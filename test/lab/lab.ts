@@ -17,6 +17,8 @@ export interface LabOptions {
   readonly members?: number;
   /** A place of its own is chosen for what is left out. */
   readonly place?: Partial<LabPlace>;
+  /** A directory that is laid over each member's `/usr`, such as that of `fetchRustTools`. */
+  readonly tools?: string;
 }
 
 /**
@@ -26,8 +28,18 @@ export interface LabOptions {
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   await sweepLeftovers();
   const lab = new Lab(choosePlace(options.place ?? {}), options.members ?? 3);
-  await lab.up(process.pid);
+  await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
   return lab;
+}
+
+/** Debian 13's LXD, fetched once: a lab that is started afterwards can install it, as revision 503. */
+export async function fetchPair(): Promise<void> {
+  await requireLabScript(defaultPlace(), ['pair']);
+}
+
+/** uutils and sudo-rs as a directory that can be laid over `/usr`, fetched once. */
+export async function fetchRustTools(): Promise<string> {
+  return (await requireLabScript(defaultPlace(), ['rust'])).trim();
 }
 
 /** A lab that is up already, such as one started by `npm run lab up`. */
@@ -55,8 +67,11 @@ export class Lab extends Machines {
   }
 
   /** With an owner, a process id, the lab is taken down also when that process ends without a word. */
-  async up(owner: number | null = null): Promise<void> {
-    const env = owner === null ? {} : { LOCKSTEP_LAB_OWNER: String(owner) };
+  async up({ owner, tools }: { readonly owner?: number; readonly tools?: string } = {}): Promise<void> {
+    const env = {
+      ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
+      ...(tools === undefined ? {} : { LOCKSTEP_LAB_TOOLS: tools }),
+    };
     await requireLabScript(this.place, ['up', String(this.members.length)], { env });
     await writeFile(this.configPath, this.clustersYaml);
     this.pristine = true;

@@ -2,22 +2,21 @@
  * The members of a lab and what can be done to them: run something there, change a revision, cut a cable, take sudo away.
  * Owns no life cycle (lab.ts) and no notion of a scenario (scenarios.ts); what runs on the host is lab.sh.
  */
+import { readdirSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type LabPlace, labScript, requireLabScript, type ShellResult } from './shell.ts';
 
+/** What the lab makes of the machine's LXD, and the build that `fetchPair` adds. Others may lie in its store: LOCKSTEP_LAB_BUILDS. */
 export const REVISIONS = {
   '500': { version: '5.0.0-b0287c1', extensions: 306 },
   '501': { version: '5.0.1-9dcf35b', extensions: 313 },
   '502': { version: '5.0.2-838e1b2', extensions: 318 },
+  '503': { version: '5.0.2+git20231211', extensions: 334 },
 } as const;
 
 export type Revision = keyof typeof REVISIONS;
-
-export function isRevision(word: string): word is Revision {
-  return Object.hasOwn(REVISIONS, word);
-}
 
 export const DATABASE = '/var/snap/lxd/common/lxd/database';
 
@@ -69,8 +68,13 @@ export class Machines {
     return result.stdout.trim();
   }
 
+  /** Revisions that the members can install. */
+  get revisions(): readonly string[] {
+    return readdirSync(join(this.place.dir, 'store')).toSorted((a, b) => Number(a) - Number(b));
+  }
+
   /** Put members on a revision by `snap refresh`, side by side, without waiting for the refresh to end. */
-  async refresh(members: string | readonly string[], revision: Revision): Promise<void> {
+  async refresh(members: string | readonly string[], revision: string): Promise<void> {
     const names = typeof members === 'string' ? [members] : members;
     await Promise.all(names.map((name) => this.must(name, `snap refresh lxd --revision=${revision} --no-wait`)));
   }

@@ -3,13 +3,21 @@
  * run is never believed alone: rows, processes and files are read on the members themselves.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/plan.ts';
+import type { Strategy } from '../../src/domain/plan/plan.ts';
 import { REPAIRS } from '../contract/cluster-expected.ts';
 import { type Lab, startLab } from './lab.ts';
 import { isScenarioName } from './scenarios.ts';
 import { allServing, healing, rows, setHealing } from './state.ts';
 import { impactOf, livesOf, newDirectory, removeDirectories, writeConfig, writtenOn } from './support/cluster.ts';
-import { type ConsoleEnd, dataOf, type DataOf, describeEnd, lastOf, runConsole } from './support/console.ts';
+import {
+  type ConsoleEnd,
+  dataOf,
+  type DataOf,
+  describeEnd,
+  lastOf,
+  runConsole,
+  runUntilPlanned,
+} from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 import { namespacesOf, tracesOf } from './support/traces.ts';
 
@@ -33,6 +41,11 @@ function say(as: string, ...commands: readonly string[]): Promise<ConsoleEnd> {
   return runConsole({ config: lab.configPath, data, as, commands });
 }
 
+/** The same, for what begins with a recovery. */
+function recover(...commands: readonly string[]): Promise<ConsoleEnd> {
+  return runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands });
+}
+
 async function begin(scenario: string): Promise<void> {
   if (!isScenarioName(scenario)) throw new Error(`the lab has no scenario ${scenario}`);
   data = newDirectory();
@@ -47,7 +60,7 @@ describe('all members were downgraded', () => {
   test('two people, two processes: patched in place, and no instance notices', async () => {
     await begin('downgraded-all');
     const lives = await livesOf(lab);
-    const asked = await say('alice', 'recover lab --reason "after the downgrade"');
+    const asked = await recover('recover lab --reason "after the downgrade"');
     const plan = lastOf(asked, 'plan');
     expect(plan).toMatchObject({ strategy: 'patch-in-place', recommended: true });
     expect(asked.code).toBe(0);
@@ -71,8 +84,7 @@ describe('all members were downgraded', () => {
   test('stopped, patched and started as the classical runbook says, in one process, instances kept', async () => {
     await begin('downgraded-all');
     const lives = await livesOf(lab);
-    const ended = await say(
-      'alice',
+    const ended = await recover(
       'recover lab --strategy stop-patch-start --instances keep',
       '/as bob',
       'approve',
@@ -91,7 +103,8 @@ describe('all members were downgraded', () => {
     await begin('downgraded-all');
     const both = lab.clustersYaml.replace('approvers: [console:bob]', 'approvers: [console:alice, console:bob]');
     const config = await writeConfig(both);
-    const own = await runConsole({ config, data, as: 'alice', commands: ['recover lab', 'approve', 'runs'] });
+    const commands = ['recover lab', 'approve', 'runs'];
+    const own = await runUntilPlanned({ config, data, as: 'alice', commands });
     expect(lastOf(own, 'refusal').reasons.map(({ code }) => code)).toEqual(['own-approval']);
     expect(lastOf(own, 'runs').runs.map(({ state }) => state)).toEqual(['awaiting-approval']);
     expect(own.code).toBe(0);
@@ -111,7 +124,7 @@ describe('all members were downgraded', () => {
 
 test('healing was on: off by the same file, and back to what it was once the end is verified', async () => {
   await begin('healing-on');
-  const ended = await say('alice', 'recover lab', '/as bob', 'approve', 'status lab');
+  const ended = await recover('recover lab', '/as bob', 'approve', 'status lab');
   expect(lastOf(ended, 'plan').steps.map(({ id }) => id)).toContain('6-healing-back');
   expect(lastRun(ended), describeEnd(ended)).toMatchObject({ strategy: 'patch-in-place', state: 'succeeded' });
   expectInStep(ended);
@@ -121,7 +134,7 @@ test('healing was on: off by the same file, and back to what it was once the end
 
 test('all members are stopped: patched and started together', async () => {
   await begin('stopped-all');
-  const ended = await say('alice', 'recover lab', '/as bob', 'approve', 'status lab');
+  const ended = await recover('recover lab', '/as bob', 'approve', 'status lab');
   expect(lastOf(ended, 'plan')).toMatchObject({ strategy: 'stop-patch-start', recommended: true });
   expect(lastRun(ended), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
   expect(ended.code).toBe(0);
@@ -142,7 +155,7 @@ describe('somebody serves', () => {
     const lives = await livesOf(lab);
     // The contract names the version that the rehearsal's members keep; those of the lab keep 5.0.1.
     const line = repair.line.replace('5.21.2', '5.0.1');
-    const ended = await say('alice', `recover lab ${line}`, '/as bob', 'approve', 'status lab');
+    const ended = await recover(`recover lab ${line}`, '/as bob', 'approve', 'status lab');
     expect(lastOf(ended, 'plan')).toMatchObject({ strategy: repair.strategy });
     expect(lastRun(ended), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
     expect(ended.code).toBe(0);
@@ -151,7 +164,10 @@ describe('somebody serves', () => {
     expectInStep(ended, extensions);
     await expectHealed(lab, extensions);
     expect(await livesOf(lab)).toEqual(lives);
-    expect(await impactOf(lab)).toEqual([]);
+    // An LXD that is deaf to its stop is killed by Lockstep or by the snap's own script, whoever is first; only the script notes it.
+    const killed = (repair.killed ?? []).map((member) => `${member} daemon-killed`);
+    const impact = (await impactOf(lab)).map((event) => event.split(' ').slice(0, 2).join(' '));
+    expect(impact.filter((event) => !killed.includes(event))).toEqual([]);
     expect(await healing(lab, 'm1')).toBe(heals ? '300' : '');
     expect(lastOf(ended, 'plan').steps.some(({ id }) => id === '1-healing-off')).toBe(heals);
   });

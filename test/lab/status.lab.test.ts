@@ -25,6 +25,20 @@ function ask(...commands: readonly string[]): Promise<ConsoleEnd> {
   return runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
 }
 
+/** On a busy host a look may end before all have answered. It says so, and to look again, which is what its user would do. */
+async function lookUntilWhole(...commands: readonly string[]): Promise<ConsoleEnd> {
+  for (let look = 1; ; look += 1) {
+    const end = await ask(...commands);
+    const { findings, members } = lastOf(end, 'status');
+    const whole =
+      !findings.some(({ kind }) => kind === 'probe-incomplete') &&
+      !members.some(({ reachable, daemon }) => reachable && daemon === 'unknown');
+    if (whole || look === MOST_LOOKS) return end;
+  }
+}
+
+const MOST_LOOKS = 5;
+
 function seen(finding: DataOf<'status'>['findings'][number]): readonly string[] {
   return [finding.kind, ...finding.members];
 }
@@ -77,7 +91,7 @@ describe('every scenario, asked through the console', () => {
   test.each(SCENARIO_NAMES)('%s', async (name) => {
     await lab.scenario(name);
     const [lives, written] = [await livesOf(lab), await writtenOn(lab)];
-    const end = await ask('status lab', 'recover lab --dry-run');
+    const end = await lookUntilWhole('status lab', 'recover lab --dry-run');
     const expected = EXPECTED[name];
     const status = lastOf(end, 'status');
     expect(status.findings.map(seen), describeEnd(end)).toEqual(expected?.findings);

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { readFile } from 'node:fs/promises';
 import { type Lab, startLab } from './lab.ts';
 import { newDirectory, removeDirectories, writeConfig, writtenOn } from './support/cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf, type Line, runConsole, startConsole } from './support/console.ts';
+import { type ConsoleEnd, describeEnd, lastOf, type Line, runConsole, startUntilSeen } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 import { namespacesOf, tracesOf } from './support/traces.ts';
 
@@ -30,6 +30,10 @@ async function begin(...scenario: Parameters<Lab['scenario']>): Promise<void> {
 
 function optionsOf(as: string, ...commands: readonly string[]): Parameters<typeof runConsole>[0] {
   return { config: lab.configPath, data, as, commands };
+}
+
+function recovery(): Parameters<typeof runConsole>[0] {
+  return optionsOf('alice', 'recover lab', '/as bob', 'approve', 'status lab');
 }
 
 function stepIs(kind: string, state: string): (line: Line) => boolean {
@@ -132,11 +136,14 @@ describe('in the middle of a run', () => {
   test('Lockstep is killed while everything is stopped: the next one finishes what was begun, or says why not', async () => {
     await begin('downgraded-all');
     const asked = 'recover lab --strategy stop-patch-start --instances keep';
-    const killed = startConsole(optionsOf('alice', asked, '/as bob', 'approve'));
-    const started = await killed.seen('the patch', stepIs('write-patch', 'started'));
-    killed.child.kill('SIGKILL');
-    expect((await killed.ended).code).toBeNull();
-    const run = started.data?.kind === 'run' ? started.data.run : '';
+    const { running, line } = await startUntilSeen(
+      optionsOf('alice', asked, '/as bob', 'approve'),
+      'the patch',
+      stepIs('write-patch', 'started'),
+    );
+    running.child.kill('SIGKILL');
+    expect((await running.ended).code).toBeNull();
+    const run = line.data?.kind === 'run' ? line.data.run : '';
 
     const reconciled = await runConsole(optionsOf('bob'));
     const { state } = lastOf(reconciled, 'run');
@@ -153,23 +160,21 @@ describe('in the middle of a run', () => {
 
   test('a member loses its power: its instances are gone, and the run does not call that a success', async () => {
     await begin('downgraded-all');
-    const running = startConsole(optionsOf('alice', 'recover lab', '/as bob', 'approve', 'status lab'));
-    await running.seen('the patch', stepIs('write-patch', 'done'));
+    const { running } = await startUntilSeen(recovery(), 'the patch', stepIs('write-patch', 'done'));
     await lab.powerCycle('m2');
     const end = await running.ended;
     const run = lastOf(end, 'run');
     expect(run.state, describeEnd(end)).toBe('paused');
     expect(end.code).toBe(1);
     expect(cardOf(end)).toMatch(/1 of 1 instances on m2 ended/);
-    expect(cardOf(end)).not.toMatch(/heartbeat|Abort after this step/);
+    expect(cardOf(end)).not.toMatch(/heartbeat|Stop after this step/);
     await expectTruth(run.run, 'paused');
     expect(await lab.instances('m2')).toEqual(['c2']);
   });
 
   test('a cable is pulled: the run pauses, and goes on to its end when it is back', async () => {
     await begin('downgraded-all');
-    const running = startConsole(optionsOf('alice', 'recover lab', '/as bob', 'approve', 'status lab'));
-    await running.seen('the patch', stepIs('write-patch', 'started'));
+    const { running } = await startUntilSeen(recovery(), 'the patch', stepIs('write-patch', 'started'));
     await lab.partition('m3');
     const end = await running.ended;
     const run = lastOf(end, 'run');

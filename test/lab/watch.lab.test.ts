@@ -118,13 +118,13 @@ test('a newer revision in the channel is one message before it comes, and no inc
   const from = posts.length;
   child = open(await writeConfig(`${lab.clustersYaml}    watch: {every: ${PERIOD_MS / 1000}s}\n`));
   await ask('watch on lab', 'watch');
-  const warnings = (): readonly string[] => posts.slice(from).filter((text) => text.includes('offers LXD'));
+  const warnings = (): readonly string[] => posts.slice(from).filter((text) => text.includes('is in the channel'));
   await lab.waitUntil('it is said', async () => {
     await ask('watch list', 'watch');
     return warnings().length > 0;
   });
   expect(warnings()[0]).toContain(
-    'The channel 5.0/stable offers LXD 5.0.2 (revision 502, 318 API extensions); m1, m2 and m3 have 5.0.1 (313 API extensions)',
+    'LXD 5.0.2 is in the channel 5.0/stable: safe, schema unchanged. It is revision 502, 318 API extensions; m1, m2 and m3 have 5.0.1 (313 API extensions)',
   );
   expect(warnings()[0]).toContain('held on m1, m2 and m3, so it does not come by itself');
   const { lastLookAt } = (await ask('watch list', 'watch')).clusters[0]!;

@@ -1,15 +1,7 @@
-import { createRequire } from 'node:module';
 import { describe, expect, test } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { parseAutostart } from '../../src/lxd/parse/autostart.ts';
 import { AUTOSTART_SQL, MOST_AUTOSTART } from '../../src/lxd/script/autostart.ts';
-
-interface Database {
-  exec(sql: string): void;
-  prepare(sql: string): { raw(): { all(): readonly (readonly string[])[] } };
-}
-
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the library that is used here
-const open = createRequire(import.meta.url)('better-sqlite3') as new (path: string) => Database;
 
 /** The columns that the statement touches, as LXD 5.0 to 6.9 have them. */
 const TABLES = `
@@ -25,9 +17,9 @@ INSERT INTO profiles_config VALUES (1, 'boot.autostart', 'false'), (2, 'boot.aut
 `;
 
 function ask(instances: string): readonly (readonly string[])[] {
-  const database = new open(':memory:');
+  const database = openDatabase(':memory:');
   database.exec(TABLES + instances);
-  return database.prepare(AUTOSTART_SQL).raw().all();
+  return database.prepare<[], readonly string[]>(AUTOSTART_SQL).raw().all();
 }
 
 function factsOf(rows: readonly (readonly string[])[]) {
@@ -56,6 +48,16 @@ INSERT INTO instances VALUES (1, 1, 1, 'by-profile'), (2, 1, 1, 'own-word');
 INSERT INTO instances_profiles VALUES (1, 1, 1), (1, 2, 2), (2, 2, 1);
 INSERT INTO instances_config VALUES (2, 'boot.autostart', 'false');`);
     expect(factsOf(rows)?.rows.map(({ name }) => name)).toEqual(['by-profile']);
+  });
+
+  test('leaves out what is protected from being started, by itself or by a profile', () => {
+    const rows = ask(`
+INSERT INTO profiles_config VALUES (3, 'security.protection.start', 'true');
+INSERT INTO instances VALUES (1, 1, 1, 'protected'), (2, 1, 1, 'by-profile'), (3, 1, 1, 'free');
+INSERT INTO instances_profiles VALUES (2, 3, 1), (3, 3, 1);
+INSERT INTO instances_config VALUES (1, 'boot.autostart', 'true'), (1, 'security.protection.start', 'true'),
+  (2, 'volatile.last_state.power', 'RUNNING'), (3, 'boot.autostart', 'true'), (3, 'security.protection.start', 'false');`);
+    expect(factsOf(rows)?.rows.map(({ name }) => name)).toEqual(['free']);
   });
 
   test('none to start is an empty list, not unknown', () => {

@@ -1,6 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { findRelease } from '../../src/domain/release.ts';
+import { findRelease } from '../../src/domain/facts/release.ts';
 import { logPatterns, mislabelledBuilds, releaseTable } from '../../src/lxd/data/index.ts';
+
+test.each(['Failed to begin transaction', 'Failed beginning transaction'])(
+  '"%s" is a cluster without a leader, in the words of every release',
+  (words) => {
+    const line = `Error: ${words}: context deadline exceeded`;
+    expect(logPatterns.filter(({ pattern }) => pattern.test(line)).map(({ id }) => id)).toContain('cli_tx');
+  },
+);
 
 describe('release table', () => {
   test('every release has as many names as its count says, none twice', () => {
@@ -74,7 +82,6 @@ describe('release table', () => {
 
 describe('log patterns', () => {
   test('each has an id of its own and compiles', () => {
-    expect(logPatterns.length).toBe(50);
-    expect(new Set(logPatterns.map((entry) => entry.id)).size).toBe(50);
+    expect(new Set(logPatterns.map((entry) => entry.id)).size).toBe(logPatterns.length);
   });
 });

@@ -1,6 +1,7 @@
-import { createRequire } from 'node:module';
-import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan.ts';
+import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
+import type { StepCall } from '../../src/domain/plan/plan.ts';
+import { openApiThread } from '../support/api-thread.ts';
 import { DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, RUN, runStep } from '../support/step-members.ts';
 
@@ -10,58 +11,47 @@ afterEach(() => {
   members.dispose();
 });
 
-const SQLITE = createRequire(import.meta.url).resolve('better-sqlite3');
-
 /**
  * LXD's part: `/internal/sql` on a database, `/1.0` with the copy that the daemon holds (the file `copy`). A PATCH writes both;
  * `hangs` never answers and takes it back, `lost` does it and cuts the answer off, `no-key` is a release without healing.
  */
-const CURL = `#!${process.execPath}
-const { appendFileSync, existsSync, readFileSync, writeFileSync } = require('node:fs');
-const root = process.env.LOCKSTEP_ROOT;
-const has = (name) => existsSync(root + '/' + name);
-const argv = process.argv.slice(2);
-const data = argv.includes('-d') ? JSON.parse(argv[argv.indexOf('-d') + 1]) : null;
-const open = require(${JSON.stringify(SQLITE)});
-const database = new open(root + '/global.db');
-const key = 'cluster.healing_threshold';
-if (argv.at(-1).endsWith('/internal/ready')) process.stdout.write(has('not-ready') ? '503' : '200');
-else if (argv.includes('PATCH')) {
-  appendFileSync(root + '/patches', data.config[key] + '\\n');
-  if (has('hangs')) process.exit(28);
-  if (has('no-key')) { process.stdout.write('{"error_code":400,"error":"cannot set: unknown key"}'); process.exit(0); }
-  database.prepare('INSERT OR REPLACE INTO config VALUES (?, ?)').run(key, data.config[key]);
-  writeFileSync(root + '/copy', data.config[key]);
-  if (has('lost')) process.exit(28);
-  process.stdout.write('{"type":"sync","status":"Success","status_code":200}');
-} else if (data === null) {
-  const config = has('no-key') ? {} : { 'core.https_address': ':8443', [key]: readFileSync(root + '/copy', 'utf8') };
-  if (config[key] === '0') delete config[key];
-  process.stdout.write(JSON.stringify({ metadata: { api_extensions: has('no-key') ? ['a'] : ['a', 'cluster_healing', 'b'], config } }));
-} else {
+const api = openApiThread(({ root, argv, fs, database }) => {
+  const has = (name) => fs.existsSync(`${root}/${name}`);
+  const json = (value) => ({ out: JSON.stringify(value) });
+  const key = 'cluster.healing_threshold';
+  const data = argv.includes('-d') ? JSON.parse(argv[argv.indexOf('-d') + 1]) : null;
+  if (argv.at(-1).endsWith('/internal/ready')) return { out: has('not-ready') ? '503' : '200' };
+  if (argv.includes('PATCH')) {
+    const value = data.config[key];
+    fs.appendFileSync(`${root}/patches`, `${value}\n`);
+    if (has('hangs')) return { code: 28 };
+    if (has('no-key')) return json({ error_code: 400, error: 'cannot set: unknown key' });
+    database.prepare('INSERT OR REPLACE INTO config VALUES (?, ?)').run(key, value);
+    fs.writeFileSync(`${root}/copy`, value);
+    return has('lost') ? { code: 28 } : json({ type: 'sync', status: 'Success', status_code: 200 });
+  }
+  if (data === null) {
+    const copy = fs.readFileSync(`${root}/copy`, 'utf8');
+    const config = { 'core.https_address': ':8443', ...(copy === '0' ? {} : { [key]: copy }) };
+    if (has('no-key')) return json({ metadata: { api_extensions: ['a'], config: {} } });
+    return json({ metadata: { api_extensions: ['a', 'cluster_healing', 'b'], config } });
+  }
   const statement = database.prepare(data.query);
-  const result = statement.reader ? { rows: statement.raw().all() } : { rows: null, rows_affected: statement.run().changes };
-  process.stdout.write(JSON.stringify({ metadata: { Results: [result] } }));
-}
-`;
+  const result = statement.reader
+    ? { rows: statement.raw().all() }
+    : { rows: null, rows_affected: statement.run().changes };
+  return json({ metadata: { Results: [result] } });
+});
+afterAll(() => api.close());
 
 const OFF: StepCall = { kind: 'healing-off', thresholdS: 300 };
 const BACK: StepCall = { kind: 'healing-back', thresholdS: 300 };
 
-interface Database {
-  exec(sql: string): void;
-  prepare(sql: string): { pluck(): { get(): string | undefined } };
-  close(): void;
-}
-
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the library that is used here
-const open = createRequire(import.meta.url)(SQLITE) as new (path: string) => Database;
-
 function withThreshold(value: string): MemberRoot {
   const root = members.serving();
-  root.standIn('curl', CURL);
+  root.standIn('curl', api.curl);
   root.put('copy', value);
-  const database = new open(root.at('global.db'));
+  const database = openDatabase(root.at('global.db'));
   database.exec(`CREATE TABLE config (key TEXT UNIQUE, value TEXT)`);
   if (value !== '0') database.exec(`INSERT INTO config VALUES ('cluster.healing_threshold', '${value}')`);
   database.close();
@@ -69,8 +59,8 @@ function withThreshold(value: string): MemberRoot {
 }
 
 function rowOf(root: MemberRoot): string {
-  const database = new open(root.at('global.db'));
-  const value = database.prepare('SELECT value FROM config').pluck().get() ?? '0';
+  const database = openDatabase(root.at('global.db'));
+  const value = database.prepare<[], string>('SELECT value FROM config').pluck().get() ?? '0';
   database.close();
   return value;
 }
@@ -116,7 +106,7 @@ describe('cluster.healing_threshold', () => {
 
   test('a row that is right does not count while the daemon holds another: it decides by its copy', () => {
     const root = withThreshold('300');
-    const database = new open(root.at('global.db'));
+    const database = openDatabase(root.at('global.db'));
     database.exec(`UPDATE config SET value='0'`);
     database.close();
     expect(lookAt(root, OFF)).toBe('cannot-tell');

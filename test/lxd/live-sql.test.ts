@@ -1,6 +1,7 @@
-import { createRequire } from 'node:module';
-import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan.ts';
+import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
+import type { StepCall } from '../../src/domain/plan/plan.ts';
+import { openApiThread } from '../support/api-thread.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
 import { COMMON } from '../support/member-root.ts';
@@ -12,26 +13,20 @@ afterEach(() => {
   members.dispose();
 });
 
-const SQLITE = createRequire(import.meta.url).resolve('better-sqlite3');
-
 /** LXD's own way: a statement per transaction, a SELECT gives rows, anything else the number of rows. `lost` cuts the answer off. */
-const CURL = `#!${process.execPath}
-const { appendFileSync, existsSync } = require('node:fs');
-const root = process.env.LOCKSTEP_ROOT;
-const argv = process.argv.slice(2);
-const at = argv.indexOf('-d');
-if (at < 0) { process.stdout.write(existsSync(root + '/not-ready') ? '503' : '200'); process.exit(0); }
-const { database, query } = JSON.parse(argv[at + 1]);
-if (database !== 'global') throw new Error(database);
-appendFileSync(root + '/queries', query + '\\n');
-const open = require(${JSON.stringify(SQLITE)});
-const statement = new open(root + '/global.db').prepare(query);
-const result = statement.reader
-  ? { type: 'select', rows: statement.raw().all(), rows_affected: 0 }
-  : { type: 'exec', rows: null, rows_affected: statement.run().changes };
-if (!statement.reader && existsSync(root + '/lost')) process.exit(52);
-process.stdout.write(JSON.stringify({ type: 'sync', metadata: { Results: [result] } }));
-`;
+const api = openApiThread(({ root, argv, fs, database }) => {
+  if (!argv.includes('-d')) return { out: fs.existsSync(`${root}/not-ready`) ? '503' : '200' };
+  const data = JSON.parse(argv[argv.indexOf('-d') + 1]);
+  if (data.database !== 'global') throw new Error(data.database);
+  fs.appendFileSync(`${root}/queries`, `${data.query}\n`);
+  const statement = database.prepare(data.query);
+  const result = statement.reader
+    ? { type: 'select', rows: statement.raw().all(), rows_affected: 0 }
+    : { type: 'exec', rows: null, rows_affected: statement.run().changes };
+  if (!statement.reader && fs.existsSync(`${root}/lost`)) return { code: 52 };
+  return { out: JSON.stringify({ type: 'sync', metadata: { Results: [result] } }) };
+});
+afterAll(() => api.close());
 
 const LIVE: StepCall = {
   kind: 'run-sql',
@@ -42,19 +37,10 @@ const LIVE: StepCall = {
   ],
 };
 
-interface Database {
-  exec(sql: string): void;
-  prepare(sql: string): { pluck(): { all(): readonly number[] } };
-  close(): void;
-}
-
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the library that is used here
-const open = createRequire(import.meta.url)(SQLITE) as new (path: string) => Database;
-
 function withRows(counts: readonly number[]): MemberRoot {
   const root = members.serving();
-  root.standIn('curl', CURL);
-  const database = new open(root.at('global.db'));
+  root.standIn('curl', api.curl);
+  const database = openDatabase(root.at('global.db'));
   database.exec('CREATE TABLE nodes (id INTEGER, schema INTEGER, api_extensions INTEGER)');
   counts.forEach((count, index) => {
     database.exec(`INSERT INTO nodes VALUES (${index + 1}, 73, ${count})`);
@@ -64,8 +50,8 @@ function withRows(counts: readonly number[]): MemberRoot {
 }
 
 function rowsOf(root: MemberRoot): readonly number[] {
-  const database = new open(root.at('global.db'));
-  const counts = database.prepare('SELECT api_extensions FROM nodes ORDER BY id').pluck().all();
+  const database = openDatabase(root.at('global.db'));
+  const counts = database.prepare<[], number>('SELECT api_extensions FROM nodes ORDER BY id').pluck().all();
   database.close();
   return counts;
 }
@@ -131,12 +117,11 @@ describe('the statement through the live database', () => {
 
   test('works without curl, through the command line', () => {
     const root = withRows([387, 387, 402]);
-    root.put('curl.cjs', CURL.split('\n').slice(1).join('\n'));
     root.standIn(
       'lxd',
       `#!/bin/sh
 [ "$1" = waitready ] && exit 0
-said=$('${process.execPath}' "$LOCKSTEP_ROOT/curl.cjs" -d "{\\"database\\":\\"$2\\",\\"query\\":\\"$3\\"}")
+said=$(curl -d "{\\"database\\":\\"$2\\",\\"query\\":\\"$3\\"}")
 case $said in *'[['*) said=\${said#*[[}; printf '+---+\\n| COUNT(*) |\\n+---+\\n| %s |\\n+---+\\n' "\${said%%]*}" ;; *) echo 'Rows affected: 1' ;; esac
 `,
     );

@@ -1,14 +1,17 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/ids.ts';
+import { patchMark, requireRunId } from '../../src/domain/base/ids.ts';
 import {
   DROP_MARKER,
   dropMarkerText,
+  guardText,
+  READ_TRACES,
+  readTracesText,
   TAKE_MARKER,
   takeMarkerText,
   type MarkerClaim,
-} from '../../src/lxd/catalogue/marker.ts';
-import { PRUNE_BACKUPS, pruneBackupsText } from '../../src/lxd/catalogue/prune.ts';
+} from '../../src/lxd/texts/marker.ts';
+import { PRUNE_BACKUPS, pruneBackupsText } from '../../src/lxd/texts/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { COMMON, type MemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
@@ -175,7 +178,80 @@ describe('the marker on a member', () => {
   });
 });
 
-describe('back-ups of ended runs', () => {
+describe('taking over from an installation that is gone', () => {
+  const PLANNED = { strategy: 'stop-patch-start', healingS: 300 } as const;
+  const PATCH = `${COMMON}/lxd/database/patch.global.sql`;
+  const guarded = (root: MemberRoot, { installation, run }: MarkerClaim) =>
+    root.run(`${guardText({ installation, run }, 'start')}echo changed >"$R/changed"\n`);
+
+  function traces(root: MemberRoot): StepResult {
+    const ran = root.run(readTracesText());
+    return parseStepResult(READ_TRACES, ran.stdout, ran.code ?? -1);
+  }
+
+  test('its marker gives way only where that run of it is named; its unread patch file goes with it', () => {
+    const root = members.serving();
+    take(root, THEIRS);
+    root.put(PATCH, `${patchMark(THEIRS.run)}\nUPDATE nodes SET api_extensions=1;\n`);
+    const other = { installation: THEIRS.installation, run: requireRunId('r111111') };
+    expect(take(root, { ...OURS, outranks: [other] })).toMatchObject({ status: 'foreign' });
+    expect(root.has(PATCH)).toBe(true);
+    expect(take(root, { ...OURS, outranks: [other, THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(root.read(MARKER)).toContain(' ops1-aa r123abc ');
+    expect(root.has(PATCH)).toBe(false);
+  });
+
+  test('a patch file that is not of that run stays', () => {
+    const root = members.serving();
+    take(root, THEIRS);
+    root.put(PATCH, '-- by hand\n');
+    expect(take(root, { ...OURS, outranks: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(root.read(PATCH)).toBe('-- by hand\n');
+  });
+
+  test('the old one, should it come back, changes nothing: neither during the new run nor after it', () => {
+    const root = members.serving();
+    take(root, THEIRS);
+    expect(guarded(root, THEIRS).code).toBe(0);
+    root.remove('changed');
+    take(root, { ...OURS, outranks: [THEIRS] });
+    for (const step of ['during', 'after']) {
+      const ran = guarded(root, THEIRS);
+      expect(parseStepResult('start', ran.stdout, ran.code ?? -1), step).toMatchObject({
+        status: 'refused',
+        values: { reason: 'taken-over' },
+      });
+      expect(root.has('changed'), step).toBe(false);
+      if (step === 'during') expect(guarded(root, OURS).code).toBe(0);
+      root.remove('changed');
+      drop(root, OURS);
+    }
+  });
+
+  test('what it had planned and what lies there of it can be read, and since when', () => {
+    const root = members.serving();
+    expect(traces(root)).toMatchObject({ status: 'already' });
+    take(root, { ...THEIRS, planned: PLANNED });
+    const since = root.read(MARKER).split(' ')[5];
+    root.put(`${COMMON}/lockstep/${THEIRS.run}/database.tgz`, 'x');
+    root.put(PATCH, `${patchMark(THEIRS.run)}\n`);
+    take(root, { ...THEIRS, planned: PLANNED });
+    const values = { since, planned: 'stop-patch-start', healing: '300', backup: 'yes', patch: 'unread', hold: 'no' };
+    expect(traces(root)).toMatchObject({ status: 'done', values });
+    drop(root, THEIRS);
+    expect(root.has(`${COMMON}/lockstep/planned`)).toBe(false);
+  });
+
+  test('a marker of an older version, without a plan beside it, is read all the same', () => {
+    const root = members.serving();
+    take(root, THEIRS);
+    expect(traces(root)).toMatchObject({
+      values: { planned: 'unknown', healing: 'none', backup: 'no', patch: 'none' },
+    });
+  });
+});
+
+describe('backups of ended runs', () => {
   const gone = requireRunId('r000gon');
 
   test('are removed by name, and every other stays', () => {
@@ -189,6 +265,15 @@ describe('back-ups of ended runs', () => {
       values: { removed: '1' },
     });
     expect(spawnSync('ls', [root.at(`${COMMON}/lockstep`)]).stdout.toString()).toBe('marker\nr000new\nr777oth\n');
+  });
+
+  test('go with their names outside of the snap, also where the snap was removed since', () => {
+    const root = members.serving();
+    for (const run of ['r000gon', 'r777oth']) root.put(`var/backups/lockstep/${run}/database.tgz`, 'x');
+    root.remove(`${COMMON}/lockstep`);
+    expect(root.run(pruneBackupsText([gone])).code).toBe(0);
+    expect(root.has('var/backups/lockstep/r000gon')).toBe(false);
+    expect(root.has('var/backups/lockstep/r777oth/database.tgz')).toBe(true);
   });
 
   test('are not followed through a link', () => {

@@ -1,8 +1,9 @@
 /** What the texts for a member call, read out of the texts: the list that the doctor checks is complete, and nothing more. */
 import { expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan.ts';
-import { dropMarkerText, takeMarkerText } from '../../src/lxd/catalogue/marker.ts';
-import { pruneBackupsText } from '../../src/lxd/catalogue/prune.ts';
+import type { StepCall } from '../../src/domain/plan/plan.ts';
+import { dropMarkerText, takeMarkerText } from '../../src/lxd/texts/marker.ts';
+import { pruneBackupsText } from '../../src/lxd/texts/prune.ts';
+import { stageText, stagingProgressText, unstageText } from '../../src/lxd/staging.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
@@ -20,10 +21,17 @@ const CALLS: { readonly [K in StepCall['kind']]: Extract<StepCall, { kind: K }> 
   'await-patch-consumed': { kind: 'await-patch-consumed', waitS: 30 },
   'remove-patch': { kind: 'remove-patch', run: RUN },
   'run-sql': { kind: 'run-sql', run: RUN, statements: [PATCH] },
+  'end-change': { kind: 'end-change', revision: '33110', waitS: 60 },
+  'ask-snapd': { kind: 'ask-snapd', revision: '33110', waitS: 60 },
   refresh: { kind: 'refresh', revision: '33110', waitS: 600 },
   'check-refreshed': { kind: 'check-refreshed', revision: '33110' },
   start: { kind: 'start' },
   'await-ready': { kind: 'await-ready', waitS: 120 },
+  'check-staged': { kind: 'check-staged', revision: '33110', sha256: 'a'.repeat(64), waitS: 60 },
+  'prepare-upgrade': { kind: 'prepare-upgrade', revision: '33110' },
+  'install-staged': { kind: 'install-staged', revision: '33110', waitS: 900 },
+  'check-upgraded': { kind: 'check-upgraded', revision: '33110', waitS: 60 },
+  'tidy-upgrade': { kind: 'tidy-upgrade', revision: '33110', waitS: 60 },
   'healing-off': { kind: 'healing-off', thresholdS: 60 },
   'healing-back': { kind: 'healing-back', thresholdS: 60 },
 };
@@ -34,6 +42,9 @@ const TEXTS: readonly string[] = [
   takeMarkerText({ ...OWNER, by: 'ada', lifeS: 600, replaces: null }),
   dropMarkerText(OWNER),
   pruneBackupsText([RUN]),
+  stageText({ revision: '33110' }),
+  stagingProgressText(),
+  unstageText(),
   ...Object.values(CALLS).flatMap((call) => [compileStep({ call, timeoutMs: 60_000 }), compileLook({ call })]),
 ];
 
@@ -69,7 +80,7 @@ test('the list of commands is what the texts for a member call, all of it and no
   const functions = new Set(TEXTS.flatMap(functionsOf));
   const called = new Set(TEXTS.flatMap(commandsOf).filter((word) => !functions.has(word) && !OF_THE_SHELL.test(word)));
   const known = MEMBER_COMMANDS.map(({ name }) => name);
-  expect([...called].sort()).toEqual([...known, 'lxc', 'lxd', 'snap'].sort());
+  expect([...called].sort()).toEqual([...known, 'lxc', 'lxd', 'snap', 'systemd-run', 'unsquashfs'].sort());
 });
 
 test.each([

@@ -6,7 +6,7 @@ import { compileOffer } from '../../src/lxd/offer-script.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseOffer } from '../../src/lxd/parse/offer.ts';
 import type { Parsed } from '../../src/lxd/parse/part.ts';
-import type { Offer } from '../../src/domain/offer.ts';
+import type { Offer } from '../../src/domain/facts/offer.ts';
 import { MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];

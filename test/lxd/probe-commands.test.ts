@@ -31,7 +31,7 @@ function look(root: MemberRoot): ParsedMember['facts'] {
 }
 
 describe('the commands of a member', () => {
-  const NEEDED = MEMBER_COMMANDS.filter(({ without }) => without === null).map(({ name }) => name);
+  const NEEDED = MEMBER_COMMANDS.filter(({ isNeeded }) => isNeeded).map(({ name }) => name);
 
   test('those of the list are all that the probe needs', () => {
     const root = member();
@@ -39,6 +39,26 @@ describe('the commands of a member', () => {
     const facts = look(root);
     expect(facts.failedParts).toEqual([]);
     expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['sqlite3'] });
+  });
+
+  test('without curl LXD’s command line asks this member, whatever root’s default remote is', () => {
+    const root = member();
+    root.remove('bin/curl');
+    root.keepOnly([...NEEDED, 'sqlite3']);
+    const server = (name: string) => JSON.stringify({ api_extensions: ['a'], environment: { server_name: name } });
+    root.answer(
+      'lxc.query.sh',
+      `case $2 in local:/1.0) echo '${server('m1')}' ;; /*) echo '${server('other')}' ;; esac\n`,
+    );
+    expect(look(root).api).toMatchObject({ serverName: 'm1' });
+  });
+
+  test('that command line is waited for on a busy host: a snap is slow to start there', () => {
+    const root = member();
+    root.remove('bin/curl');
+    root.keepOnly([...NEEDED, 'sqlite3']);
+    root.answer('lxd.waitready.sh', 'sleep 3.5\n');
+    expect(look(root).ready).toBe('ready');
   });
 
   test('what is missing is named', () => {

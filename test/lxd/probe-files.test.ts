@@ -4,7 +4,7 @@ import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
-import type { MemberFacts } from '../../src/domain/observation.ts';
+import type { MemberFacts } from '../../src/domain/facts/observation.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];
@@ -54,6 +54,35 @@ describe('the certificate of the cluster', () => {
     expect(look(root).clusterCertificate).toBeNull();
     expect(compileProbe({ nonce: 'nonce' })).not.toContain('cluster.key');
   });
+});
+
+test('a hold of all snaps counts, which the list does not show', () => {
+  const root = member();
+  root.answer(
+    'snap.list',
+    'Name  Version  Rev  Tracking  Publisher  Notes\nlxd  5.21.2-2f4ba6b  30131  5.21/stable  canonical  -\n',
+  );
+  expect(look(root).snap?.held).toBe(false);
+  root.answer('snap.get', 'forever\n');
+  expect(look(root).snap?.held).toBe(true);
+});
+
+test('snapd is asked over its own socket where there is one, and its answer has what the tables leave out', () => {
+  const root = member();
+  const change = { id: '9', summary: 'Refresh "lxd" snap', status: 'Error', 'spawn-time': '2026-11-23T04:00:00Z' };
+  root.answer('curl.snapd-changes', JSON.stringify({ type: 'sync', result: [{ ...change, err: 'no space left' }] }));
+  root.answer(
+    'curl.snapd-snap',
+    JSON.stringify({ type: 'sync', result: { name: 'lxd', hold: '2030-01-01T00:00:00Z' } }),
+  );
+  expect(look(root).changes?.map(({ id }) => id)).toEqual(['7']);
+  root.put('run/snapd.socket', '');
+  const { changes, snap } = look(root);
+  expect(changes).toMatchObject([{ id: '9', error: 'no space left', begun: Date.UTC(2026, 10, 23, 4) }]);
+  expect(snap).toMatchObject({ held: true, heldUntil: Date.UTC(2030, 0, 1) });
+  const asked = root.calls().filter((call) => call.includes('snapd.socket'));
+  expect(asked).toHaveLength(1);
+  expect(asked[0]).toMatch(/\/v2\/snaps\/lxd .*\/v2\/changes\?select=all&for=lxd$/);
 });
 
 describe('a dump that is being written anew', () => {
@@ -107,4 +136,78 @@ exit 0
     expect(look(root).nodes).toBeNull();
     expect(root.has('sleeps')).toBe(false);
   });
+});
+
+/** From LXD 5.21 on each start of LXD brings a new LXCFS, and the old ones go on for their containers. */
+describe('the LXCFS of a container', () => {
+  const lxcfs = 'lxcfs\0/var/snap/lxd/common/var/lib/lxcfs\0-p\0/var/snap/lxd/common/lxcfs.pid\0';
+  const monitor = (name: string) => `[lxc monitor] /var/snap/lxd/common/lxd/containers ${name}\0`;
+
+  function withTwo(): MemberRoot {
+    const root = member();
+    root.put(`${COMMON}/lxcfs.pid`, '4500\n');
+    root.put('proc/4500/cmdline', lxcfs);
+    root.put('proc/4600/cmdline', monitor('new1'));
+    root.started({ 4500: 1500, 4600: 1600 });
+    return root;
+  }
+  const running = (root: MemberRoot) => look(root).instances?.running.map(({ name, lxcfs: own }) => [name, own]);
+
+  test('is the newest that there was when it started', () => {
+    expect(running(withTwo())).toEqual([
+      ['web1', 4100],
+      ['vm1', undefined],
+      ['new1', 4500],
+    ]);
+    expect(look(withTwo()).lxcfsPid).toBe(4500);
+  });
+
+  test('is none once that process has ended, while the newer one is alive', () => {
+    const root = withTwo();
+    root.remove('proc/4100');
+    expect(running(root)).toEqual([
+      ['web1', null],
+      ['vm1', undefined],
+      ['new1', 4500],
+    ]);
+  });
+
+  test('is not taken for dead when LXD starts anew while it is looked', () => {
+    const root = withTwo();
+    root.put(`${COMMON}/lxcfs.pid`, '4499\n');
+    expect(look(root).lxcfsPid).toBe(4500);
+    root.remove('proc/4500');
+    root.remove('proc/4100');
+    root.put('proc/4550/cmdline', 'lxcfs\0/var/lib/lxcfs\0');
+    expect(look(root).lxcfsPid).toBeNull();
+  });
+
+  test('is never the host’s own, which other containers use', () => {
+    const root = withTwo();
+    root.put('proc/4550/cmdline', 'lxcfs\0/var/lib/lxcfs\0');
+    root.started({ 4550: 1550 });
+    expect(running(root)?.at(-1)).toEqual(['new1', 4500]);
+  });
+
+  test('is unknown where a start time can’t be read', () => {
+    const root = withTwo();
+    root.remove('proc/4500/stat');
+    expect(running(root)).toEqual([
+      ['web1', undefined],
+      ['vm1', undefined],
+      ['new1', undefined],
+    ]);
+  });
+});
+
+test('of a log of any size the end is read, and no more', () => {
+  const root = member();
+  const skew = 'time="2026-11-23T04:10:00Z" level=warning msg="Time skew detected between leader and local"\n';
+  const noise = 'time="2026-11-23T04:20:00Z" level=debug msg="Heartbeat"\n';
+  const found = (text: string) => {
+    root.put(`${COMMON}/lxd/logs/lxd.log`, text);
+    return look(root).log.some(({ pattern }) => pattern === 'time_skew');
+  };
+  expect(found(`${noise.repeat(6_000)}${skew}${noise.repeat(3_000)}`)).toBe(true);
+  expect(found(`${skew}${noise.repeat(6_000)}`)).toBe(false);
 });

@@ -1,5 +1,6 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { afterEach, describe, expect, test } from 'vitest';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import type { MeasuredBinary } from '../../src/lxd/parse/binary.ts';
 import { parseFrame, type Frame } from '../../src/lxd/parse/frame.ts';
@@ -9,6 +10,8 @@ import { LOG_FILTER } from '../../src/lxd/script/files.ts';
 import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot, type Ran } from '../support/member-root.ts';
 import { LOG_SAMPLES } from '../support/log-samples.ts';
+import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { LONG, longDescribe, longTest } from '../support/long.ts';
 
 const CURRENT = buildLxdBinary({
   names: releaseTable.extensionNames('5.21.2'),
@@ -23,10 +26,26 @@ const KEPT = buildLxdBinary({
   version: '5.21.3',
 });
 
-const roots: MemberRoot[] = [];
+const STARTS = '2026-11-23T04:35:50.000000+0000 m1 lxd.daemon[42]: => Starting LXD\n';
+const WAITS =
+  '2026-11-23T04:35:55.000000+0000 m1 lxd.daemon[42]: time="2026-11-23T04:35:55Z" level=warning msg="Wait for other cluster nodes to upgrade their versions, cluster not started yet"\n';
 
-function member(current = CURRENT): MemberRoot {
-  const root = servingMember({ current, kept: KEPT });
+const roots: MemberRoot[] = [];
+const store = makeTemporaryDirectory();
+/** The binaries of every member, as measured once: to read them anew costs most of a look. */
+let measured: ReadonlyMap<string, MeasuredBinary>;
+
+beforeAll(() => {
+  writeFileSync(join(store.path, 'current'), CURRENT, { mode: 0o755 });
+  writeFileSync(join(store.path, 'kept'), KEPT, { mode: 0o755 });
+  ({ measured } = look(member(), new Map()));
+});
+
+afterAll(() => store.remove());
+
+/** One file for all members, unless it is another one. */
+function member(current: Uint8Array | null = null): MemberRoot {
+  const root = servingMember({ current: current ?? join(store.path, 'current'), kept: join(store.path, 'kept') });
   roots.push(root);
   return root;
 }
@@ -43,7 +62,7 @@ function requireFrame(ran: Ran): Frame {
   return frame.value;
 }
 
-function look(root: MemberRoot, known: ReadonlyMap<string, MeasuredBinary> = new Map(), shell = 'sh'): ParsedMember {
+function look(root: MemberRoot, known = measured, shell = 'sh'): ParsedMember {
   const frame = requireFrame(root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...known.keys()] }), shell));
   return parseMember(frame, {
     sentAt: 0,
@@ -54,7 +73,7 @@ function look(root: MemberRoot, known: ReadonlyMap<string, MeasuredBinary> = new
   });
 }
 
-describe.each(['dash', 'bash'])('the probe text under %s', (shell) => {
+describe.each(LONG ? ['dash', 'bash'] : ['dash'])('the probe text under %s', (shell) => {
   test('finds every fact of a serving member', () => {
     const { facts } = look(member(), new Map(), shell);
     expect(facts.failedParts).toEqual([]);
@@ -81,7 +100,7 @@ describe.each(['dash', 'bash'])('the probe text under %s', (shell) => {
       clustered: true,
       instances: {
         running: [
-          { pid: 4300, name: 'web1' },
+          { pid: 4300, name: 'web1', lxcfs: 4100 },
           { pid: 4301, name: 'vm1' },
         ],
       },
@@ -95,8 +114,10 @@ describe.each(['dash', 'bash'])('the probe text under %s', (shell) => {
       { revision: '33110', path: '/snap/lxd/33110/sbin/lxd', extensions: 402, schema: 73, localSchema: 43 },
     ]);
     expect(facts.binaries[1]?.names).toEqual(releaseTable.extensionNames('5.21.3'));
+    const at = Date.UTC(2026, 10, 23, 4, 35, 58);
     expect(facts.log).toMatchObject([
-      { pattern: 'time_skew', source: 'lxd.log', at: Date.UTC(2026, 10, 23, 4, 35, 58) },
+      { pattern: 'last_line', source: 'lxd.log', at },
+      { pattern: 'time_skew', source: 'lxd.log', at },
     ]);
   });
 
@@ -119,9 +140,10 @@ describe('what the probe must not do', () => {
     expect(root.calls().filter((call) => /^(curl|lxc|lxd) /.test(call))).toEqual([]);
   });
 
-  test('it asks nothing public of a member that is not ready, and looks at the restart counter twice', () => {
+  longTest('it asks nothing public of a member that is not ready, and looks at the restart counter twice', () => {
     const root = member();
     root.answer('curl.ready.code', '503');
+    root.answer('journalctl.-u', `${STARTS}${WAITS}`);
     const { facts } = look(root);
     expect(facts).toMatchObject({
       ready: 'not-ready',
@@ -135,6 +157,24 @@ describe('what the probe must not do', () => {
     expect(asked[1]).not.toContain('/1.0');
   });
 
+  test.each<[string, string]>([
+    ['has not said so', STARTS],
+    ['said so before it was started again', `${STARTS}${WAITS}${STARTS}`],
+    ['has the upstream fix', `${STARTS}${WAITS.replace('nodes to upgrade', 'members to align')}`],
+    ['has no journal', ''],
+  ])('it does not ask a waiting LXD for the global database that %s: that would make it panic', (_why, journal) => {
+    const root = member();
+    root.answer('curl.ready.code', '503');
+    root.answer('journalctl.-u', journal);
+    const { facts } = look(root);
+    expect(facts).toMatchObject({ ready: 'not-ready', raft: [{ id: 1 }], clusterAddress: '10.0.0.1:8443' });
+    expect(facts.nodes?.source).not.toBe('live');
+    const asked = root.calls().filter((call) => call.startsWith('curl'));
+    expect(asked).toHaveLength(2);
+    expect(asked[1]).not.toContain('"database":"global"');
+    expect(root.calls().filter((call) => call.startsWith('journalctl'))).toHaveLength(1);
+  });
+
   test('it leaves nothing behind', () => {
     const before = new Set([...readdirSync('/tmp'), ...(existsSync('/dev/shm') ? readdirSync('/dev/shm') : [])]);
     const root = member();
@@ -145,7 +185,7 @@ describe('what the probe must not do', () => {
 
   test('no path of LXD or the snap stands in it without the prefix', () => {
     const rest = compileProbe({ nonce: 'n' }).replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '');
-    expect(rest).not.toMatch(/\/snap\b/);
+    expect(rest).not.toMatch(/\/snap(?!\.yaml)\b/);
   });
 
   test('a nonce that is not one is refused, keys that are not keys are left out', () => {
@@ -154,10 +194,10 @@ describe('what the probe must not do', () => {
   });
 });
 
-describe('binaries', () => {
+longDescribe('binaries', () => {
   test('known ones are not read again and keep their facts', () => {
     const root = member();
-    const first = look(root);
+    const first = look(root, new Map());
     const frame = requireFrame(root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...first.measured.keys()] })));
     expect([...frame.parts.keys()].filter((name) => name.startsWith('binary-'))).toEqual([]);
     expect(look(root, first.measured).facts.binaries).toEqual(first.facts.binaries);
@@ -199,11 +239,18 @@ describe('binaries', () => {
     expect(look(root).facts.binaries[0]).toMatchObject({ extensions: 220, schema: 30, localSchema: 42 });
   });
 
-  test('position independent, foreign and truncated files are unknown, never guessed', () => {
-    const independent = CURRENT.slice();
-    independent[16] = 3;
+  // Compilers link so by default: an LXD that was built without the snap's recipe is such a file.
+  test('a position-independent build is read like every other', () => {
+    const names = releaseTable.extensionNames('5.21.2');
+    const spec = { names, globalSchema: 73, localSchema: 43, version: '5.21.2', loadAddress: 0, pie: true };
+    expect(look(member(buildLxdBinary(spec))).facts.binaries[0]).toMatchObject({ extensions: 387, schema: 73, names });
+  });
+
+  test('foreign, relocatable and truncated files are unknown, never guessed', () => {
+    const relocatable = CURRENT.slice();
+    relocatable[16] = 1;
     for (const bytes of [
-      independent,
+      relocatable,
       new TextEncoder().encode('#!/bin/sh\n'),
       new Uint8Array(),
       CURRENT.slice(0, 9000),
@@ -216,7 +263,7 @@ describe('binaries', () => {
   });
 });
 
-describe('what may be missing', () => {
+longDescribe('what may be missing', () => {
   test('without curl the command line asks', () => {
     const root = member();
     const text = compileProbe({ nonce: 'nonce' }).replace('command -v curl', 'command -v no-such-command');
@@ -231,8 +278,8 @@ describe('what may be missing', () => {
         .sort()
         .map((call) => call.split(' ').slice(0, 3).join(' ')),
     ).toEqual([
-      'lxc query /1.0',
-      'lxc query /1.0/cluster/members?recursion=1',
+      'lxc query local:/1.0',
+      'lxc query local:/1.0/cluster/members?recursion=1',
       'lxd sql global',
       'lxd sql global',
       'lxd sql local',
@@ -278,6 +325,13 @@ describe('the coarse log filter', () => {
   )('lets %s through, and its pattern matches', (id, entry) => {
     const line = LOG_SAMPLES[id] ?? '';
     expect(entry.pattern.test(line)).toBe(true);
+    expect(new RegExp(LOG_FILTER).test(line)).toBe(true);
+  });
+
+  // captured, LXD 5.0.2 with dqlite 1.18.1 and LXD 5.21.2: the engine's last word, whatever it was, stands where the reason should
+  test.each(['no more rows available', 'not an error'])('knows a commit that came to nothing by "%s"', (word) => {
+    const line = `Error: Failed to initialize global database: failed to ensure schema: ${word}`;
+    expect(logPatterns.filter(({ pattern }) => pattern.test(line)).map(({ id }) => id)).toContain('engine_error');
     expect(new RegExp(LOG_FILTER).test(line)).toBe(true);
   });
 

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shellJoin, shellQuote } from '../../src/lxd/shell.ts';
+import { tries } from '../support/long.ts';
 
 const word = fc.string({ unit: 'binary', maxLength: 60 }).filter((text) => !text.includes('\0') && text.isWellFormed());
 
@@ -17,7 +18,7 @@ describe('shellQuote', () => {
       fc.property(word, (text) => {
         expect(argumentsSeenBySh(shellQuote(text))).toEqual([text]);
       }),
-      { numRuns: 100 },
+      { numRuns: tries(100) },
     );
   });
 
@@ -41,7 +42,7 @@ describe('shellJoin', () => {
       fc.property(fc.array(word, { minLength: 1, maxLength: 6 }), (argv) => {
         expect(argumentsSeenBySh(shellJoin(argv))).toEqual(argv);
       }),
-      { numRuns: 100 },
+      { numRuns: tries(100) },
     );
   });
 

@@ -39,3 +39,9 @@ describe('the result of a step', () => {
     expect(parseLook('start', bytes(text), code)).toBe(verdict);
   });
 });
+
+test('a step that was cut off says so, also where uutils’ timeout ends with another code', () => {
+  const said = (code: number) => parseStepResult('start', new Uint8Array(), code);
+  expect(said(125)).toEqual(said(124));
+  expect(said(126)).not.toEqual(said(124));
+});

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { guardedStatement, patchMark } from '../../src/lxd/catalogue/patch.ts';
+import { patchMark } from '../../src/domain/base/ids.ts';
+import { guardedStatement } from '../../src/lxd/verbs/write-patch.ts';
 import { COMMON, DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, REMOVE, RUN, runStep, WRITE } from '../support/step-members.ts';
 
@@ -60,6 +61,16 @@ describe('the guarded patch', () => {
     expect(runStep(root, { kind: 'await-patch-consumed', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
+  test('is waited for by the clock: on a busy host each round takes longer than its pause', () => {
+    const root = backedUp();
+    runStep(root, WRITE);
+    // A second goes by with each look at the clock, and a pause is only noted.
+    root.standIn('date', '#!/bin/sh\necho tick >>"$LOCKSTEP_ROOT/clock"\ngrep -c tick "$LOCKSTEP_ROOT/clock"\n');
+    root.standIn('sleep', '#!/bin/sh\necho pause >>"$LOCKSTEP_ROOT/pauses"\n');
+    expect(runStep(root, { kind: 'await-patch-consumed', waitS: 20 })).toMatchObject({ status: 'waiting' });
+    expect(root.read('pauses').trim().split('\n').length).toBeLessThanOrEqual(20);
+  });
+
   test('that was being written when the member died is neither', () => {
     const root = backedUp();
     root.put(`${COMMON}/lockstep/${RUN}/patch.log`, 'writing 1795418768\n');
@@ -87,7 +98,7 @@ describe('the guarded patch', () => {
   });
 
   test.each([
-    ['no back-up of this run', (root: MemberRoot) => root.remove(`${COMMON}/lockstep/${RUN}`)],
+    ['no backup of this run', (root: MemberRoot) => root.remove(`${COMMON}/lockstep/${RUN}`)],
     ['one of another size', (root: MemberRoot) => root.put(`${COMMON}/lockstep/${RUN}/database.size`, '1\n')],
     [
       'one with another content',
@@ -126,7 +137,7 @@ describe('the guarded patch', () => {
   });
 });
 
-describe('the back-up', () => {
+describe('the backup', () => {
   test('of a stopped database is whole, labelled, and not made twice', () => {
     const root = members.stopped();
     expect(lookAt(root, BACK_UP)).toBe('not-done');
@@ -142,6 +153,22 @@ describe('the back-up', () => {
       result.kind === 'said' ? result.values['sha256'] : '',
     );
     expect(runStep(root, BACK_UP)).toMatchObject({ status: 'already' });
+    expect(lookAt(root, BACK_UP)).toBe('done');
+  });
+
+  test('outlives the snap, whose removal takes all of its data along', () => {
+    const root = members.stopped();
+    runStep(root, BACK_UP);
+    root.remove('var/snap');
+    const kept = `var/backups/lockstep/${RUN}`;
+    expect(root.run(`cd "$LOCKSTEP_ROOT/${kept}" && sha256sum -c database.tgz.sha256`).code).toBe(0);
+    expect(spawnSync('stat', ['-c', '%a', root.at(kept)]).stdout.toString()).toBe('700\n');
+  });
+
+  test('is as good where no second name can be given to it', () => {
+    const root = members.stopped();
+    root.put('var/backups', 'a file');
+    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'done', values: { consistent: 'yes' } });
     expect(lookAt(root, BACK_UP)).toBe('done');
   });
 

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMON, type MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+import { longTest } from '../support/long.ts';
 
 const members = createStepMembers();
 
@@ -28,7 +29,7 @@ describe('stopping', () => {
     expect(lookAt(root, { kind: 'stop-serving', waitS: 5 })).toBe('done');
   });
 
-  test('a member that was down already counts as stopped only once no client could start it', () => {
+  longTest('a member that was down already counts as stopped only once no client could start it', () => {
     const root = members.stopped();
     const show =
       'case $2 in *.socket) echo "ActiveState=$(cat "$LOCKSTEP_ROOT/sockets")" ;; *) echo ActiveState=inactive ;; esac';
@@ -43,7 +44,7 @@ describe('stopping', () => {
     expect(lookAt(root, { kind: 'stop-not-ready' })).toBe('cannot-tell');
   });
 
-  test('one that does not end is waited for, never killed, and the second text waits on', () => {
+  longTest('one that does not end is waited for, never killed, and the second text waits on', () => {
     const root = members.serving();
     expect(runStep(root, { kind: 'stop-serving', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(lookAt(root, { kind: 'stop-serving', waitS: 1 })).toBe('cannot-tell');
@@ -78,7 +79,7 @@ describe('stopping', () => {
     ).toEqual(['kill -s STOP 4242', 'systemctl stop snap.lxd.daemon.service', 'kill -s KILL 4242']);
   });
 
-  test('one that ended by itself before it stood still is not stopped for it: its successor is', () => {
+  longTest('one that ended by itself before it stood still is not stopped for it: its successor is', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     const successor = `if [ "$1 $2 $3" = "-s STOP 4242" ] && [ ! -e "$LOCKSTEP_ROOT/turned" ]; then : >"$LOCKSTEP_ROOT/turned"; echo shutdown >"$LOCKSTEP_ROOT/${COMMON}/state"; fi
@@ -134,7 +135,7 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(signals);
   });
 
-  test('where the unit can not be stopped, the daemon goes on', () => {
+  longTest('where the unit can not be stopped, the daemon goes on', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('systemctl.stop.sh', 'case $2 in snap.lxd.daemon.service) exit 1 ;; esac\n');
@@ -145,7 +146,7 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s STOP 4242', 'kill -s CONT 4242']);
   });
 
-  test('the word of a sending that was cut off is not waited out', () => {
+  longTest('the word of a sending that was cut off is not waited out', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('kill.sh', ENDS);
@@ -177,7 +178,7 @@ describe('stopping', () => {
     expect(root.calls().some((call) => call.startsWith('kill'))).toBe(false);
   });
 
-  test('LXCFS that died meanwhile is a failure, not a success', () => {
+  longTest('LXCFS that died meanwhile is a failure, not a success', () => {
     const root = members.serving();
     root.answer('kill.sh', `${ENDS}rm -rf "$LOCKSTEP_ROOT/proc/4100"\n`);
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({
@@ -256,10 +257,24 @@ esac
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
-  test('a member that does not become ready in time is still waited for', () => {
+  longTest('a member that does not become ready in time is still waited for', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(lookAt(root, { kind: 'await-ready', waitS: 1 })).toBe('not-done');
   });
+
+  longTest(
+    'a member that is behind at two starts in a row is waited for no longer: what was written had no effect',
+    () => {
+      const root = members.serving();
+      root.answer('curl.ready.code', '503');
+      const behind =
+        "Error: Failed to initialize global database: failed to ensure schema: this node's version is behind\n";
+      root.answer('journalctl.-u', `=> Starting LXD\n${behind}`);
+      expect(runStep(root, { kind: 'await-ready', waitS: 6 }).values).toMatchObject({ reason: 'not-ready' });
+      root.answer('journalctl.-u', `=> Starting LXD\n${behind}=> Starting LXD\n${behind}`);
+      expect(runStep(root, { kind: 'await-ready', waitS: 60 }).values).toMatchObject({ reason: 'still-behind' });
+    },
+  );
 });

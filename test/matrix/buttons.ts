@@ -1,6 +1,6 @@
 /** Which button a careful person presses on a paused run. They look at the member before they say that a step is done. */
-import { stepTitle, type StepKind } from '../../src/domain/plan.ts';
-import { openSteps, type Run, type StepRecord } from '../../src/domain/run.ts';
+import type { StepKind } from '../../src/domain/plan/plan.ts';
+import { openSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
 import type { Answer } from './cases.ts';
 import type { MemberSight, Sight } from './ground.ts';
 
@@ -15,17 +15,28 @@ const SEEN_DONE: Readonly<Partial<Record<StepKind, (member: MemberSight) => bool
 
 /** The label as the card has it. */
 export function buttonFor(run: Run, answer: Answer, sight: Sight): string {
-  if (answer === 'abort') return 'Abort';
+  if (answer === 'abort') return STOP;
   const open = openSteps(run);
   const done = answer === 'done' ? open.find((step) => isSeenDone(run, step, sight)) : undefined;
-  if (done !== undefined) return `Take as done on ${labelOf(run, done)}`;
+  if (done !== undefined) return `Step ${numberOf(run, done)} is done${whereOf(run, done)}`;
   const [first] = open;
-  return first === undefined ? 'Go on' : `Retry on ${labelOf(run, first)}`;
+  return first === undefined ? 'Go on' : `Try step ${numberOf(run, first)} again${whereOf(run, first)}`;
 }
 
-function labelOf({ plan }: Run, { id, member }: StepRecord): string {
-  const title = stepTitle(plan, id);
-  return `${member}: ${title.charAt(0).toLowerCase()}${title.slice(1)}`;
+export const STOP = 'Stop here';
+
+/** Of a button that takes a step as done. */
+export function isWord(label: string): boolean {
+  return label.includes(' is done');
+}
+
+function numberOf({ plan }: Run, { id }: StepRecord): number {
+  return plan.stages.findIndex(({ steps }) => steps.some((step) => step.id === id)) + 1;
+}
+
+/** A member is named where several wait. */
+function whereOf(run: Run, { member }: StepRecord): string {
+  return openSteps(run).length === 1 ? '' : ` on ${member}`;
 }
 
 function isSeenDone(run: Run, { id, member }: StepRecord, { members }: Sight): boolean {

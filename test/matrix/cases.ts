@@ -2,7 +2,7 @@
  * Which processes are killed when: the failpoints that the engine has, and delays. Everything is drawn from the seed in one order, so
  * that the same options give the same list and one number names one case.
  */
-import { assertNever } from '../../src/domain/assert-never.ts';
+import { assertNever } from '../../src/domain/base/assert-never.ts';
 import { FAILPOINTS, type Failpoint } from '../../src/engine/failpoints.ts';
 import { SITUATIONS, type Situation } from './situations.ts';
 
@@ -37,7 +37,7 @@ export interface Selection {
   readonly situations: readonly Situation[];
 }
 
-type Draw = (below: number) => number;
+export type Draw = (below: number) => number;
 type Drawn = Omit<MatrixCase, 'number' | 'seed'>;
 
 /** So many histories of a simulated cluster to draw from. */
@@ -50,7 +50,7 @@ export function listCases(selection: Selection): readonly MatrixCase[] {
 }
 
 /** mulberry32: small, and the same everywhere. */
-function drawFrom(seed: number): Draw {
+export function drawFrom(seed: number): Draw {
   let state = seed >>> 0;
   return (below) => {
     state = (state + 0x6d2b79f5) >>> 0;

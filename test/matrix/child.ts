@@ -11,11 +11,11 @@ import { createOutput } from '../../src/adapters/console/output.ts';
 import { CONSOLE_ADDRESS } from '../../src/adapters/console/session.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
-import { createPresent } from '../../src/app/present.ts';
+import { createPresent } from '../../src/app/run/present.ts';
 import { consoleCommand, openLockstep } from '../../src/cli/console.ts';
 import { openTarget } from '../../src/cli/open.ts';
 import { parseOptions } from '../../src/cli/options.ts';
-import { requireRunId } from '../../src/domain/ids.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
 import { createFailpoints, FAILPOINTS } from '../../src/engine/failpoints.ts';
 import type { Lockstep } from '../../src/main.ts';
 

@@ -7,20 +7,22 @@ import { buildPrograms } from './build.ts';
 import { findSituations, listCases, type MatrixCase, type Selection } from './cases.ts';
 import { playOnLab } from './lab-ground.ts';
 import { printReport, summarise, type Played } from './report.ts';
-import { playOnRehearsals } from './rehearsals.ts';
+import { playLives, playOnRehearsals } from './rehearsals.ts';
 
 const USAGE = `npm run matrix -- [--failpoints | --once] [--random N] [--seed S] [--strategy NAME] [--only NUMBERS] [--jobs J] [--lab]
   --failpoints  every failpoint in every situation; --once: each in one of them
   --random      so many runs that are killed after delays
   --strategy    of this strategy or situation alone
   --only        these cases of the list alone, as 3,7-12: what is drawn for the others stays the same
-  --lab         on real daemons (needs root), one at a time`;
+  --lab         on real daemons (needs root), one at a time
+  --lives       instead: what can become of the installation itself, one rehearsal cluster for each; takes --only and --jobs`;
 
 interface Options {
   readonly selection: Selection;
   readonly only: readonly number[] | null;
   readonly jobs: number;
   readonly lab: boolean;
+  readonly lives: boolean;
   /** As typed, without what chooses single cases. */
   readonly again: string;
 }
@@ -37,6 +39,7 @@ function readOptions(argv: readonly string[]): Options {
       only: { type: 'string' },
       jobs: { type: 'string' },
       lab: { type: 'boolean' },
+      lives: { type: 'boolean' },
     },
   });
   const situations = findSituations(values.strategy);
@@ -53,6 +56,7 @@ function readOptions(argv: readonly string[]): Options {
     only: values.only === undefined ? null : values.only.split(',').flatMap(numbersOf),
     jobs: Math.max(1, wholeNumber(values.jobs, 4)),
     lab: values.lab === true,
+    lives: values.lives === true,
     again: againWith(selection, values),
   };
 }
@@ -84,7 +88,8 @@ function wholeNumber(text: string | undefined, otherwise: number): number {
   return Number(text);
 }
 
-async function main({ selection, only, jobs, lab, again }: Options): Promise<boolean> {
+async function main({ selection, only, jobs, lab, lives, again }: Options): Promise<boolean> {
+  if (lives) return playLives(only, jobs);
   await buildPrograms();
   const cases = listCases(selection).filter(({ number }) => only === null || only.includes(number));
   const where = lab ? 'on real daemons' : `on rehearsal clusters, ${String(jobs)} at a time`;

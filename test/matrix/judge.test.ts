@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { Run, StepRecord } from '../../src/domain/run.ts';
+import type { Run, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
 import { buttonFor } from './buttons.ts';
 import type { MemberSight, Sight } from './ground.ts';
 import { findUntruths, whatIsWrong } from './judge.ts';
 import { SITUATIONS } from './situations.ts';
+import { because } from '../support/why.ts';
 
 const [PATCH] = SITUATIONS;
 const HEALED: MemberSight = {
@@ -55,7 +56,7 @@ test('a setting that was not put back is a wrong end', () => {
 function paused(explanation: string, open: Partial<StepRecord> | null = null): Run {
   const run = aRun();
   const steps = run.steps.map((step, index) => (index === 0 && open !== null ? { ...step, ...open } : step));
-  return { ...run, state: 'paused', explanation, steps };
+  return { ...run, state: 'paused', explanation: because(explanation), steps };
 }
 
 describe('an explanation', () => {
@@ -89,19 +90,15 @@ describe('an explanation', () => {
 });
 
 describe('the button', () => {
-  const step = aRun().steps[0]!;
-
   test('is abort when that is wanted, and goes on where no step waits', () => {
-    expect(buttonFor(paused(''), 'abort', sight())).toBe('Abort');
+    expect(buttonFor(paused(''), 'abort', sight())).toBe('Stop here');
     expect(buttonFor(paused(''), 'retry', sight())).toBe('Go on');
     expect(buttonFor(paused(''), 'done', sight())).toBe('Go on');
   });
 
   test('takes a step as done only when it is seen to be done', () => {
     const run = paused('', { state: 'unknown' });
-    expect(buttonFor(run, 'retry', sight())).toBe(`Retry on ${step.member}: wait until every member is ready`);
-    expect(buttonFor(run, 'done', { ...sight(), members: [] })).toBe(
-      `Retry on ${step.member}: wait until every member is ready`,
-    );
+    expect(buttonFor(run, 'retry', sight())).toBe('Try step 1 again');
+    expect(buttonFor(run, 'done', { ...sight(), members: [] })).toBe('Try step 1 again');
   });
 });

@@ -2,9 +2,10 @@
  * The end by what is true on the members, never by Lockstep's word: in step or not and why, and whether what a paused or aborted run
  * says of itself is so.
  */
-import { takesVerdict, type Run } from '../../src/domain/run.ts';
+import { takesVerdict, type Run } from '../../src/domain/run/run.ts';
 import type { Sight } from './ground.ts';
 import type { Situation } from './situations.ts';
+import { whyOf } from '../support/why.ts';
 
 /** Sentences about what is not in step or was left behind; empty when the cluster is as a recovery must leave it. */
 export function whatIsWrong(sight: Sight, { end, keepsHold = false, healing }: Situation): readonly string[] {
@@ -33,7 +34,7 @@ export interface Known {
 
 /** Each thing that the explanation of a run at rest claims and that isn't so; also when it claims nothing that can be checked. */
 export function findUntruths(run: Run, known: Known): readonly string[] {
-  const text = run.explanation ?? '';
+  const text = whyOf(run);
   const claims = CLAIMS.flatMap(({ pattern, isTrue }) =>
     [...text.matchAll(pattern)].map((match) => ({ said: match[0], holds: isTrue(match, run, known) })),
   );

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { impactOf, type Lives, livesOf } from '../lab/support/cluster.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
-import { DATABASE, isRevision, REVISIONS } from '../lab/machines.ts';
+import { DATABASE, REVISIONS } from '../lab/machines.ts';
 import { isScenarioName } from '../lab/scenarios.ts';
 import { healing, rows, serving } from '../lab/state.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -12,10 +12,12 @@ import type { Ground, Heard, MemberSight, Sight } from './ground.ts';
 import { reportOfError, type Done } from './report.ts';
 import { runCase, type CaseReport } from './run-case.ts';
 
+const BUILDS: ReadonlyMap<string, { readonly extensions: number }> = new Map(Object.entries(REVISIONS));
 const COMMON = '/var/snap/lxd/common';
-/** Run by the login shell of a member before each command: writes down the command line of that shell. */
+/** Run by the login shell of a member before each command: writes down the text on standard input, and leaves it for the command. */
 const GREETING = `#!/bin/sh
-printf '%s %s\\n' "$(date +%s%3N)" "$(base64 -w 0 < /proc/$PPID/cmdline)" >> /lab/state/heard
+cat > /tmp/input.$PPID
+printf '%s %s\\n' "$(date +%s%3N)" "$(base64 -w 0 /tmp/input.$PPID)" >> /lab/state/heard
 `;
 
 export async function playOnLab(cases: readonly MatrixCase[], done: Done): Promise<void> {
@@ -80,9 +82,8 @@ function heardOn(lab: Lab, member: string): readonly Heard[] {
   const lines = readFileSync(join(lab.place.dir, member, 'state', 'heard'), 'utf8').split('\n');
   return lines.flatMap((line) => {
     const [at = '', words = ''] = line.split(' ');
-    // /bin/sh /lab/login -c TEXT
-    const text = Buffer.from(words, 'base64').toString('utf8').split('\0').at(3);
-    return text === undefined ? [] : [{ at: Number(at), member, text }];
+    const text = Buffer.from(words, 'base64').toString('utf8');
+    return text === '' ? [] : [{ at: Number(at), member, text }];
   });
 }
 
@@ -138,7 +139,7 @@ async function wrongRows(lab: Lab, members: readonly MemberSight[]): Promise<rea
   const found = await rows(lab, asked.name);
   return members.flatMap(({ name, revision }) => {
     const row = found.find((one) => one.name === name);
-    const count = isRevision(revision) ? REVISIONS[revision].extensions : null;
+    const count = BUILDS.get(revision)?.extensions ?? null;
     return row?.extensions === count ? [] : [`${name} has row ${String(row?.extensions)} and binary ${String(count)}`];
   });
 }

@@ -1,7 +1,8 @@
 /** Lockstep's processes on a ground: started, killed where the case says, waited for. Owns their limit and what their ends mean. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunId } from '../../src/domain/ids.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
 import { launch, type Ended, type Running } from '../e2e/cli.ts';
+import { isWord } from './buttons.ts';
 import { PROGRAMS } from './build.ts';
 import type { Kill } from './cases.ts';
 import type { Ground } from './ground.ts';
@@ -24,7 +25,9 @@ export function say(ground: Ground, person: string, ...lines: readonly string[])
 
 /** The token of that button of the run's card, by the same way as a chat platform hands it in. Exit code 3: there is no such button. */
 export function press(ground: Ground, run: RunId, label: string): Promise<Ended> {
-  return end(launch(['press', run, label, ...args(ground, 'alice')], '', [PROGRAMS.child]));
+  // A word for what Lockstep did not see is not the requester's to give.
+  const who = isWord(label) ? 'bob' : 'alice';
+  return end(launch(['press', run, label, ...args(ground, who)], '', [PROGRAMS.child]));
 }
 
 /** True when it was killed; it may have come to its end before. */

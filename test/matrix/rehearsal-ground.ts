@@ -53,7 +53,8 @@ export async function openRehearsal({ host, situation, home, seed }: RehearsalOp
   const file = join(home, 'heard');
   writeFileSync(file, '');
   const { scenario, unheld = null } = situation;
-  let before = snapshot(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld }));
+  const staged = situation.strategy === 'upgrade';
+  let before = snapshot(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld, staged }));
   return {
     cluster: 'rehearsal',
     home,
@@ -112,8 +113,9 @@ function sightOf(state: ClusterState, dir: string, before: Before): Sight {
   };
 }
 
-function memberSight({ name, daemon, revision, held }: MemberState, dir: string): MemberSight {
-  const left = leftOn(dir, name);
+function memberSight({ name, daemon, revision, held, host }: MemberState, dir: string): MemberSight {
+  const store = host.settings['store.access'] === undefined ? [] : ['a closed store'];
+  const left = [...leftOn(dir, name), ...store];
   return {
     name,
     serves: daemon?.phase === 'serving',
@@ -128,7 +130,9 @@ function memberSight({ name, daemon, revision, held }: MemberState, dir: string)
 function leftOn(dir: string, member: string): readonly string[] {
   const root = layoutOf(dir).rootOf(member);
   const marks = ['hold', 'terminated', 'marker'].map((name) => `${COMMON}/lockstep/${name}`);
-  const files = [PATCH_FILE, ...marks].filter((path) => existsSync(join(root, path)));
+  const files = [PATCH_FILE, ...marks, 'var/lib/lockstep/upgrade/prepared'].filter((path) =>
+    existsSync(join(root, path)),
+  );
   const drafts = readdirSync(join(root, DATABASE)).filter((name) => name.startsWith('.lockstep'));
   return [...files, ...drafts];
 }

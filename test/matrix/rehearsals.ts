@@ -1,6 +1,10 @@
 /** All cases on rehearsal clusters, several side by side: most of a run is waiting. Each has a directory of its own. */
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { stopRehearsal } from '../../src/rehearsal/ensure.ts';
+import { ensureBuilt, run } from '../e2e/cli.ts';
 import type { MatrixCase } from './cases.ts';
+import { LIVES, type Life } from './lives.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { openRehearsal, startHost, type Host } from './rehearsal-ground.ts';
 import { reportOfError, type Done } from './report.ts';
@@ -35,6 +39,39 @@ async function playOne(one: MatrixCase, host: Host): Promise<CaseReport> {
     await ground.close();
     return report;
   } finally {
+    await removeLate(home.path);
+  }
+}
+
+/** Each on a cluster of its own; `only` has their numbers, from 1. */
+export async function playLives(only: readonly number[] | null, jobs: number): Promise<boolean> {
+  await ensureBuilt();
+  const chosen = LIVES.filter((_life, index) => only === null || only.includes(index + 1));
+  const left = [...chosen];
+  let bad = 0;
+  const worker = async (): Promise<void> => {
+    for (let life = left.shift(); life !== undefined; life = left.shift()) {
+      const begun = Date.now();
+      const wrong = await playLife(life).catch((error: unknown) => [String(error)]);
+      if (wrong.length > 0) bad += 1;
+      const took = ((Date.now() - begun) / 1000).toFixed(0);
+      console.log(`${wrong.length === 0 ? 'ok ' : 'BAD'} ${life.name} (${took} s)`);
+      for (const text of wrong) console.log(`      WRONG: ${text}`);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(jobs, chosen.length) }, worker));
+  console.log(`matrix: ${String(chosen.length - bad)} passed, ${String(bad)} failed`);
+  return bad === 0 && chosen.length > 0;
+}
+
+async function playLife(life: Life): Promise<readonly string[]> {
+  const home = makeTemporaryDirectory('lockstep-lives-');
+  const dir = join(home.path, 'rehearsal');
+  try {
+    await run(['console', '--json', '--data', home.path, '--as', 'alice'], 'status');
+    return await life.play({ cluster: 'rehearsal', config: join(dir, 'clusters.yaml'), dir: home.path });
+  } finally {
+    await stopRehearsal(dir);
     await removeLate(home.path);
   }
 }

@@ -2,16 +2,18 @@
  * One cell of the matrix: a run that two people want, its process killed as the case says, and new processes and pressed buttons until
  * it is at rest. Owns the order of it; what the members saw and how it ended is told by `witness` and `judge`.
  */
+import { setTimeout } from 'node:timers/promises';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { requireRunId, type RunId } from '../../src/domain/ids.ts';
-import type { Run } from '../../src/domain/run.ts';
+import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { linesOf, type Ended } from '../e2e/cli.ts';
-import { buttonFor } from './buttons.ts';
+import { buttonFor, isWord, STOP } from './buttons.ts';
 import type { MatrixCase } from './cases.ts';
 import type { Ground } from './ground.ts';
 import { findUntruths, whatIsLeft, whatIsWrong } from './judge.ts';
 import { killed, nthOf, press, say } from './processes.ts';
 import { findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
+import { whyOf } from '../support/why.ts';
 
 /** Each press may settle one step of one member alone. */
 const MOST_PAUSES = 12;
@@ -47,30 +49,34 @@ export async function runCase(one: MatrixCase, ground: Ground): Promise<CaseRepo
   const { found, pauses, pressed, untruths } = await comeToRest(stage, one);
   const heard = await ground.heard();
   const sight = await ground.see();
-  const known = { sight, executed: findExecuted(found, heard), kills: stage.kills };
+  const executed = findExecuted(found, heard);
+  const known = { sight, executed, kills: stage.kills };
+  // Without it a change in how texts travel would make the witness find nothing, and nothing wrong.
+  const deaf = found.state === 'succeeded' && executed.length === 0 ? ['no step was heard on any member'] : [];
   const lasting = pauses.length === 0 ? [] : findUntruths(found, known);
   return {
     kills: stage.kills,
     pauses,
     pressed,
     state: found.state,
-    wrong: [...unmet, ...untruths, ...lasting, ...wrongEnd(found, one, pressed, sight)],
+    wrong: [...deaf, ...unmet, ...untruths, ...lasting, ...wrongEnd(found, one, pressed, sight)],
     blindRepeats: findBlindRepeats(found, heard),
     harm: sight.harm,
   };
 }
 
-/** A run may end aborted only by its button: then nothing is left that acts later. */
+/** A run may end aborted or accepted only by its button; aborted, nothing is left that acts later. */
 function wrongEnd(
   { state, explanation }: Run,
   { situation }: MatrixCase,
   pressed: readonly string[],
   sight: Parameters<typeof whatIsLeft>[0],
 ): readonly string[] {
-  if (state === 'succeeded') return whatIsWrong(sight, situation);
-  if (state === 'aborted' && pressed.at(-1) === 'Abort')
-    return whatIsLeft(sight).filter((text) => /patch|marker/.test(text));
-  return [`it ended ${state}: ${explanation ?? ''}`];
+  const isTaken = pressed.some(isWord);
+  if (state === 'succeeded' || (state === 'accepted' && isTaken)) return whatIsWrong(sight, situation);
+  if (state === 'aborted' && pressed.at(-1) === STOP)
+    return whatIsLeft(sight).filter((text) => /patch|marker|prepared|store/.test(text));
+  return [`it ended ${state}: ${whyOf({ explanation })}`];
 }
 
 /** The run that this one is to undo. */
@@ -78,16 +84,19 @@ async function runBefore(ground: Ground, line: string): Promise<RunId> {
   const run = await draft(ground, line);
   await say(ground, 'bob', `approve ${run}`);
   const { state, explanation } = await readRun(ground, run);
-  if (state !== 'succeeded') throw new Error(`the run before ended ${state}: ${explanation ?? ''}`);
+  if (state !== 'succeeded') throw new Error(`the run before ended ${state}: ${whyOf({ explanation })}`);
   return run;
 }
 
-/** A machine that is busy may make every member late for once; nothing has begun yet. */
-async function draft(ground: Ground, line: string, tries = 3): Promise<RunId> {
+/** On a busy machine members may be late for several looks; the refusal says to wait some seconds and look again. Nothing has begun yet. */
+async function draft(ground: Ground, line: string, tries = 8): Promise<RunId> {
   const drafted = await say(ground, 'alice', `recover ${ground.cluster} ${line}`);
   const plan = linesOf(drafted).find((line_) => line_.data?.kind === 'plan')?.data;
   if (plan?.kind === 'plan' && plan.run !== null) return requireRunId(plan.run);
-  if (tries > 1) return draft(ground, line, tries - 1);
+  if (tries > 1) {
+    await setTimeout(3_000);
+    return draft(ground, line, tries - 1);
+  }
   throw new Error(`no plan for ${line}: ${drafted.stdout}${drafted.stderr}`);
 }
 
@@ -122,7 +131,7 @@ async function comeToRest(stage: Stage, one: MatrixCase): Promise<Rest> {
   for (;;) {
     const found = await readRun(ground, run);
     if (found.state !== 'paused' || goesRound(pauses)) return { found, pauses, pressed, untruths };
-    pauses.push(found.explanation ?? '');
+    pauses.push(whyOf(found));
     const sight = await ground.see();
     const executed = findExecuted(found, await ground.heard());
     untruths.push(...findUntruths(found, { sight, executed, kills: stage.kills }));

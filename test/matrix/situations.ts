@@ -1,5 +1,5 @@
 /** What is repaired while Lockstep is killed: one situation for each way that a strategy has of changing members. Data alone. */
-import type { Strategy } from '../../src/domain/plan.ts';
+import type { Strategy } from '../../src/domain/plan/plan.ts';
 
 export interface Situation {
   readonly name: string;
@@ -90,6 +90,14 @@ export const SITUATIONS: readonly Situation[] = [
     keepsHold: true,
     end: 'lower',
     spanMs: 20_000,
+  },
+  {
+    name: 'upgrade',
+    strategy: 'upgrade',
+    scenario: 'upgrade-due',
+    line: '--strategy upgrade',
+    end: 'higher',
+    spanMs: 40_000,
   },
   {
     name: 'rollback',

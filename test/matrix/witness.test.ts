@@ -1,19 +1,14 @@
 import { expect, test } from 'vitest';
 import { compileLook } from '../../src/lxd/compile.ts';
-import { shellQuote } from '../../src/lxd/shell.ts';
 import { aRun } from '../contract/store-fixtures.ts';
-import { findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
+import { asHeard, findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
 
-const RUN = aRun();
+const DRAFTED = aRun();
+const RUN = { ...DRAFTED, compiled: DRAFTED.compiled.map((one) => ({ ...one, text: `${one.text}\n` })) };
 const [FIRST, SECOND] = RUN.plan.stages[0]!.steps;
-const STEP = command(RUN.compiled[0]!.text);
-const LOOK = command(compileLook(FIRST!));
-const PROBE = command("printf 'x'; echo lockstep-probe 1");
-
-/** As a member hears it. */
-function command(text: string): string {
-  return `sudo -n -- sh -c ${shellQuote(text)}`;
-}
+const STEP = asHeard(RUN.compiled[0]!.text);
+const LOOK = asHeard(compileLook(FIRST!));
+const PROBE = "printf 'x'; echo lockstep-probe 1";
 
 function heard(...lines: readonly (readonly [string, string])[]) {
   return lines.map(([member, text], at) => ({ at, member, text }));

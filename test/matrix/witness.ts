@@ -2,9 +2,9 @@
  * What the members saw, whatever Lockstep says: every text that reached one, in order. Owns the count of steps that were executed a
  * second time although nobody had looked, neither at the step nor at the member, since the first.
  */
-import type { Run } from '../../src/domain/run.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import { compileLook } from '../../src/lxd/compile.ts';
-import { shellQuote } from '../../src/lxd/shell.ts';
+import { envelopeOf } from '../../src/lxd/envelope.ts';
 import type { Heard } from './ground.ts';
 
 /** Written where a person decided that it is sent again. */
@@ -20,14 +20,18 @@ export function findBlindRepeats(run: Run, heard: readonly Heard[]): readonly st
 export function findExecuted(run: Run, heard: readonly Heard[]): readonly string[] {
   const steps = stepsOf(run);
   return heard.flatMap(({ member, text }) =>
-    steps.filter((step) => step.member === member && text.includes(step.text)).map(({ name }) => name),
+    steps.filter((step) => step.member === member && isStep(text, step.text)).map(({ name }) => name),
   );
+}
+
+/** What only goes on while the run's marker stands has a check before it. */
+function isStep(heard: string, text: string): boolean {
+  return heard.endsWith(text);
 }
 
 interface KnownStep {
   readonly name: string;
   readonly member: string;
-  /** As it stands in the command that reaches a member. */
   readonly text: string;
   readonly look: string;
 }
@@ -38,9 +42,14 @@ function stepsOf(run: Run): readonly KnownStep[] {
       const compiled = run.compiled.find(({ id, member }) => id === step.id && member === step.member);
       if (compiled === undefined) throw new Error(`${step.id} was never compiled`);
       const name = `${step.id}@${step.member}`;
-      return { name, member: step.member, text: shellQuote(compiled.text), look: shellQuote(compileLook(step)) };
+      return { name, member: step.member, text: asHeard(compiled.text), look: asHeard(compileLook(step)) };
     }),
   );
+}
+
+/** What of a text arrives on a member's standard input. */
+export function asHeard(text: string): string {
+  return new TextDecoder().decode(envelopeOf(text, { sudo: true }).input);
 }
 
 function blindRepeats({ name, member, text, look }: KnownStep, heard: readonly Heard[]): readonly string[] {
@@ -49,8 +58,8 @@ function blindRepeats({ name, member, text, look }: KnownStep, heard: readonly H
   for (const one of heard) {
     if (one.text === VERDICT) executedAt = null;
     if (one.member !== member) continue;
-    if (one.text.includes(look) || one.text.includes(PROBE)) executedAt = null;
-    if (!one.text.includes(text)) continue;
+    if (one.text === look || one.text.includes(PROBE)) executedAt = null;
+    if (!isStep(one.text, text)) continue;
     if (executedAt !== null)
       repeats.push(`${name} ran again ${String(one.at - executedAt)} ms later, and nobody had looked`);
     executedAt = one.at;

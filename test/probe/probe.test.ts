@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { ClusterConfig } from '../../src/domain/cluster.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/ids.ts';
-import type { MemberObservation } from '../../src/domain/observation.ts';
+import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import type { MemberObservation } from '../../src/domain/facts/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createProber, type Prober } from '../../src/probe/probe.ts';
-import type { Log } from '../../src/ports/system.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
+import { SILENT } from '../support/silent-log.ts';
 
 const SERVING = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url));
 const NONE = new Uint8Array();
@@ -22,14 +22,6 @@ const CLUSTER: ClusterConfig = {
   changeWindow: null,
   backups: { keep: 5, olderThanMs: 2_592_000_000 },
   watchEveryMs: null,
-};
-
-const SILENT: Log = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  child: () => SILENT,
 };
 
 function exited(stdout: Uint8Array, code = 0, stderr = '', truncated = false): ExecOutcome {
@@ -149,6 +141,13 @@ describe('a member that gives no facts is data', () => {
       { kind: 'lost' },
     ],
     ['sudo', exited(NONE, 1, SUDO), { kind: 'sudo-refused' }],
+    ['sudo in German', exited(NONE, 1, 'sudo: Ein Passwort ist notwendig\n'), { kind: 'sudo-refused' }],
+    ['sudo in Japanese', exited(NONE, 1, 'sudo: パスワードが必要です\n'), { kind: 'sudo-refused' }],
+    [
+      'a warning of sudo, and a login file that took the text',
+      exited(NONE, 1, 'sudo: unable to resolve host m2\n'),
+      { kind: 'garbled' },
+    ],
     [
       'a forced command',
       exited(new TextEncoder().encode('This account is restricted.\n')),

@@ -1,5 +1,10 @@
-import { clusterContract } from '../contract/cluster.ts';
+import { testRepairs } from '../contract/cluster.ts';
 import { rehearsalOf } from './rehearsal-cluster.ts';
 
-// Repairs, on the series that a newcomer meets. They wait for heartbeats most of the time, so they run side by side.
-clusterContract('rehearsal 5.21', rehearsalOf('5.21'), { only: 'ends', concurrent: true });
+// Repairs, on the series that a newcomer meets.
+testRepairs('rehearsal 5.21', rehearsalOf('5.21'));
+
+// Releases with the upstream fix, which the lab does not have: the member that went lower waits, and snapd's change hangs on it.
+testRepairs('rehearsal with the fix', rehearsalOf('5.21'), [
+  { scenario: 'self-healing', line: '', strategy: 'align-revision' },
+]);

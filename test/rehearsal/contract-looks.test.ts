@@ -1,5 +1,5 @@
-import { clusterContract } from '../contract/cluster.ts';
+import { testLooks } from '../contract/cluster.ts';
 import { rehearsalOf } from './rehearsal-cluster.ts';
 
-// The series of the lab, to be held against it one to one.
-clusterContract('rehearsal 5.0', rehearsalOf('5.0'), { only: 'looks', concurrent: true });
+// The case that Lockstep is for, and nothing wrong but a warning. All of them: contract-looks.long.test.ts.
+testLooks('rehearsal 5.0', rehearsalOf('5.0'), ['downgraded-all', 'newer-in-channel']);

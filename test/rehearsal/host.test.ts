@@ -11,13 +11,13 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { loadConfig } from '../../src/config/load.ts';
-import type { ClusterConfig } from '../../src/domain/cluster.ts';
+import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import { ensureRehearsal, stopRehearsal } from '../../src/rehearsal/ensure.ts';
 import { findUnprefixedPath } from '../../src/rehearsal/host/run-text.ts';
 import { runRehearsal } from '../../src/rehearsal/run.ts';
 import type { Rehearsal } from '../../src/rehearsal/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
-import { SILENT } from '../support/engine.ts';
+import { SILENT } from '../support/silent-log.ts';
 
 const COMMON = '"$LOCKSTEP_ROOT/var/snap/lxd/common"';
 
@@ -153,6 +153,14 @@ describe('stand-ins', () => {
         '',
       ].join('\n'),
     );
+  });
+
+  test('snap and systemctl speak as on a real host', async () => {
+    const show = 'systemctl show -p UnitFileState --value snap.lxd.daemon.service snap.lxd.daemon.unix.socket';
+    expect(outputOf(await run('snap changes lxd 2>&1', 'm2'))).toBe('no changes found\n');
+    expect(outputOf(await run(`snap stop --disable lxd >/dev/null; ${show}`, 'm2'))).toBe('static\n\ndisabled\n');
+    const started = outputOf(await run('snap start --enable lxd; snap services lxd', 'm2'));
+    expect(started).toMatch(/^Started\.\n[^]*lxd\.daemon +enabled +active/);
   });
 
   test('curl over the socket gives status, body and exit code like the real one', async () => {

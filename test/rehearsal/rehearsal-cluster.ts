@@ -1,21 +1,18 @@
-/** A rehearsal cluster of its own for each case of the cluster contract. */
+/** Rehearsal clusters for the cluster contract: one after the other in one directory, each new, behind the same addresses and keys. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { afterAll } from 'vitest';
 import type { Series } from '../../src/rehearsal/builds.ts';
 import { runRehearsal } from '../../src/rehearsal/run.ts';
 import type { MakeCluster } from '../contract/cluster.ts';
 
+/** Called at the top of a test file; the directory goes with the file. */
 export function rehearsalOf(series: Series): MakeCluster {
+  const dir = mkdtempSync(join(tmpdir(), 'lockstep-rehearsal-'));
+  afterAll(() => rmSync(dir, { recursive: true, force: true }));
   return async (scenario) => {
-    const dir = mkdtempSync(join(tmpdir(), 'lockstep-rehearsal-'));
-    const rehearsal = await runRehearsal({ scenario, series, dir, idleMs: 0 });
-    return {
-      config: rehearsal.config,
-      async dispose() {
-        await rehearsal.close();
-        rmSync(dir, { recursive: true, force: true });
-      },
-    };
+    const rehearsal = await runRehearsal({ scenario, series, dir, idleMs: 0, fresh: true });
+    return { config: rehearsal.config, dispose: () => rehearsal.close() };
   };
 }

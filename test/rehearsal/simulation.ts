@@ -1,6 +1,6 @@
 /** A simulated cluster without files and processes: memory for a disk, numbers for pids, a clock that a test moves. */
 import { buildsOf } from '../../src/rehearsal/builds.ts';
-import type { SeriesBuilds } from '../../src/rehearsal/builds.ts';
+import type { Series, SeriesBuilds } from '../../src/rehearsal/builds.ts';
 import { layOut, makeClusterState } from '../../src/rehearsal/model/create.ts';
 import { makeMemoryDisk } from '../../src/rehearsal/model/memory-disk.ts';
 import { nodesOf } from '../../src/rehearsal/model/tables.ts';
@@ -25,6 +25,7 @@ export interface Simulation extends Stage {
 
 export interface SimulationOptions {
   readonly from?: 'higher' | 'lower';
+  readonly series?: Series;
   readonly pair?: 'plain' | 'fixed';
   readonly size?: number;
   readonly timing?: Partial<Timing>;
@@ -38,11 +39,12 @@ function fakeProcesses(): Processes {
     endDaemon: () => undefined,
     addRecord: () => undefined,
     removeRecord: () => undefined,
+    run: () => undefined,
   };
 }
 
 export function simulate(options: SimulationOptions = {}): Simulation {
-  const builds = buildsOf('5.21', options.pair ?? 'plain');
+  const builds = buildsOf(options.series ?? '5.21', options.pair ?? 'plain');
   const first = options.from === 'lower' ? builds.lower : builds.higher;
   const state = makeClusterState({
     builds: [builds.higher, builds.lower],
@@ -53,8 +55,8 @@ export function simulate(options: SimulationOptions = {}): Simulation {
     seed: options.seed ?? 7,
     addressOf: (index) => `10.0.0.${String(index + 1)}:8443`,
   });
-  const disks = new Map(state.members.map((member) => [member.name, makeMemoryDisk()]));
-  const diskOf = (name: string): MemberDisk => disks.get(name) ?? makeMemoryDisk();
+  const disks = new Map(state.members.map((member) => [member.name, makeMemoryDisk(() => state.now)]));
+  const diskOf = (name: string): MemberDisk => disks.get(name) ?? makeMemoryDisk(() => state.now);
   const world: World = {
     state,
     timing: { ...TIMING, ...options.timing },

@@ -3,7 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { killDaemon, processDied, signalArrived } from '../../src/rehearsal/model/advance.ts';
 import { addChange, START_STEPS } from '../../src/rehearsal/model/snapd.ts';
 import { stopUnit } from '../../src/rehearsal/model/unit.ts';
+import { lxcfsPids } from '../../src/rehearsal/processes.ts';
 import { booted, downgraded, impactOf, STATE_FILE } from './histories.ts';
+import type { Simulation } from './simulation.ts';
 
 describe('stopping', () => {
   test('SIGTERM ends a serving daemon cleanly: state shutdown, no restart, instances go on', () => {
@@ -90,6 +92,35 @@ describe('stopping', () => {
 
     expect(simulation.phases()[0]).toBe('serving');
     expect(simulation.member('m1').instances.map((instance) => instance.pid)).toEqual(before);
+  });
+});
+
+describe('LXCFS', () => {
+  const lxcfs = (simulation: Simulation) => lxcfsPids(simulation.member('m1'));
+
+  test('is a new one at each start from LXD 5.21 on; the old one goes on for its containers, those without any end', () => {
+    const simulation = booted();
+    const [first] = lxcfs(simulation);
+    simulation.restart(['m1']);
+    simulation.pass(20);
+    const [second, ...others] = lxcfs(simulation);
+    expect(second).not.toBe(first);
+    expect(others).toEqual([first]);
+
+    simulation.restart(['m1']);
+    simulation.pass(20);
+    expect(lxcfs(simulation)).toHaveLength(2);
+    expect(lxcfs(simulation)).not.toContain(second);
+    expect(lxcfs(simulation)).toContain(first);
+    expect(impactOf(simulation, 'm1')).not.toContain('lxcfs-died');
+  });
+
+  test('stays the same with LXD 5.0', () => {
+    const simulation = booted({ series: '5.0' });
+    const before = lxcfs(simulation);
+    simulation.restart(['m1']);
+    simulation.pass(20);
+    expect(lxcfs(simulation)).toEqual(before);
   });
 });
 

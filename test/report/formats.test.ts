@@ -45,6 +45,11 @@ describe('one timeline in every format', () => {
       expect(renderReport(subject, format)).toContain('recorded 10 min later');
     expect(readCsv(reportCsv(subject))[1]?.[4]).toBe('600000');
   });
+
+  test('CSV says its encoding where that matters: without the mark Excel on Windows shows BÃ¼ro', () => {
+    expect(reportCsv(aSubject([anEntry({ text: 'The rack in the Büro.' })]))).toMatch(/^\ufeffsequence,/);
+    expect(reportCsv(aSubject([anEntry()]))).toMatch(/^sequence,/);
+  });
 });
 
 describe('as JSON', () => {

@@ -1,8 +1,9 @@
 /** What members did, when the cluster was out, and the axis under it. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/ids.ts';
-import type { MemberState, TimelineEntry } from '../../src/domain/timeline.ts';
-import { lanesOf, outagesOf } from '../../src/report/lanes.ts';
+import { requireMemberName } from '../../src/domain/base/ids.ts';
+import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import { impactOf } from '../../src/report/facts.ts';
+import { lanesOf, lengthOf, outagesOf } from '../../src/report/lanes.ts';
 import { ticksOf } from '../../src/report/svg/axis.ts';
 import { picturedRange } from '../../src/report/svg/frame.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
@@ -107,6 +108,47 @@ describe('the outage', () => {
     ]);
   });
 
+  test('is as long as the looks around it leave open, also where its parts follow one another', () => {
+    const outages = outagesOf(lanesOf(SUBJECT));
+    expect(outages.map(({ earliest, until }) => [min(earliest), min(until)])).toEqual([
+      [9, 19],
+      [19, 29],
+      [29, 39],
+    ]);
+    expect(lengthOf(outages)).toEqual({ least: 29 * MINUTE, most: 31 * MINUTE });
+    expect(lengthOf(outages.filter(({ whole }) => whole))).toEqual({ least: 9 * MINUTE, most: 11 * MINUTE });
+    expect(impactOf(SUBJECT)).toMatchObject({
+      sentences: [
+        'At least one member was seen not to serve for 29 to 31 min.',
+        'No member that was seen served for 9 to 11 min: nobody could manage the cluster then.',
+      ],
+      members: [
+        { member: 'm2', out: '29 to 31 min' },
+        { member: 'm1', out: '9 to 11 min' },
+      ],
+    });
+  });
+
+  test('ends when a step saw the member ready, not at the look after it', () => {
+    const ready = { ...seen('m1', 'serving', 5, 4, 2), kind: 'step-done' } as const;
+    const subject = aSubject([seen('m1', 'waiting', 0, null, 1), ready, seen('m1', 'serving', 19, 0, 3)]);
+    const [lane] = lanesOf(subject);
+    expect(lane?.segments.map(({ state, from, sequence }) => [state, min(from), sequence])).toEqual([
+      ['waiting', 0, 1],
+      ['serving', 5, 2],
+    ]);
+    expect(impactOf(subject).members[0]?.out).toBe('4 to 5 min');
+  });
+
+  test('that one look saw and the next did not is told as what it may have been at most', () => {
+    const subject = aSubject([
+      seen('m1', 'serving', 0, null, 1),
+      seen('m1', 'stopped', 10, 9, 2),
+      seen('m1', 'serving', 11, 10, 3),
+    ]);
+    expect(impactOf(subject).sentences[0]).toBe('At least one member was seen not to serve for at most 2 min.');
+  });
+
   test('is none while every member serves, or nobody knows', () => {
     const calm = aSubject([
       seen('m1', 'serving', 0, null, 1),
@@ -141,7 +183,8 @@ describe('the picture', () => {
     const svg = reportSvg(SUBJECT, 'light');
     expect(svg).toMatch(/<path d="[^"]+" class="lt-l-crash-looping"/);
     expect(svg).toContain('url(#lt-g-serving-crash-looping)');
-    expect(svg).toContain('no member serves, 10 min');
+    expect(svg).toContain('>9 to 11 min</text>');
+    expect(svg.match(/class="lt-whole" opacity="0.4"/g)).toHaveLength(2);
   });
 
   test('follows the reader’s setting only where it may', () => {
@@ -181,7 +224,7 @@ describe('the picture', () => {
       anEntry({ sequence: 3, happenedAt: NOW + 60 * MINUTE }),
     ];
     const svg = reportSvg(aSubject(night, { members: ['m1'], incident }));
-    expect(svg).toContain('no member serves, 55 min');
+    expect(svg).toContain('no member serves, 54 to 55 min');
   });
 
   test('names what it does not draw', () => {

@@ -1,6 +1,6 @@
 /** The signs of the picture: every kind of entry has one, and the legend says what it means. */
 import { expect, test } from 'vitest';
-import { TIMELINE_KINDS, type TimelineKind } from '../../src/domain/timeline.ts';
+import { TIMELINE_KINDS, type TimelineKind } from '../../src/domain/timeline/timeline.ts';
 import { shapeOf, signsOf } from '../../src/report/svg/marks.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
 import { anEntry, aSubject, M1 } from './subjects.ts';

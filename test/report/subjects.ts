@@ -1,7 +1,8 @@
 /** Small subjects for tests of the exports, and readers that take every format apart again. */
-import { requireClusterName, requireMemberName } from '../../src/domain/ids.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { createSubject, type ReportSubject, type SubjectInput } from '../../src/report/subject.ts';
+import { anEntry as recorded } from '../support/entry.ts';
 import { NOW } from '../support/observation.ts';
 
 const HASH = 'a'.repeat(64);
@@ -9,22 +10,16 @@ export const PROD = requireClusterName('prod');
 export const M1 = requireMemberName('m1');
 
 export function anEntry(part: Partial<TimelineEntry> = {}): TimelineEntry {
-  return {
-    sequence: 1,
+  const text = 'Something happened.';
+  return recorded({
     happenedAt: NOW,
     recordedAt: NOW,
-    kind: 'note',
     cluster: PROD,
-    run: null,
-    incident: null,
-    member: null,
-    actor: 'lockstep',
-    text: 'Something happened.',
-    evidence: null,
+    text,
     hash: HASH,
     previousHash: '0'.repeat(64),
     ...part,
-  };
+  });
 }
 
 export function aSubject(entries: readonly TimelineEntry[], part: Partial<SubjectInput> = {}): ReportSubject {
@@ -52,8 +47,9 @@ export interface Read {
   readonly text: string;
 }
 
-/** RFC 4180, strictly: a quote that stands wrong, or a bare line break, throws. */
-export function readCsv(csv: string): readonly (readonly string[])[] {
+/** RFC 4180, strictly: a quote that stands wrong, or a bare line break, throws. The mark of UTF-8 is taken off, as a spreadsheet does. */
+export function readCsv(marked: string): readonly (readonly string[])[] {
+  const csv = marked.replace(/^\ufeff/, '');
   const rows: string[][] = [];
   let row: string[] = [];
   const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/y;

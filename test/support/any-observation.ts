@@ -1,6 +1,6 @@
 /** Arbitrary observations for property tests: each fact present, odd or missing, independent of what LXD would really show. */
 import * as fc from 'fast-check';
-import type { LogFact, MemberFacts, NodeRow, NodesTable, Reach } from '../../src/domain/observation.ts';
+import type { LogFact, MemberFacts, NodeRow, NodesTable, Reach } from '../../src/domain/facts/observation.ts';
 import type { BuildName } from './builds.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 import { NOW } from './observation.ts';
@@ -36,6 +36,7 @@ const log: fc.Arbitrary<readonly LogFact[]> = fc.array(
         severity: SEVERITY_OF[pattern] ?? 'info',
         at: timed ? NOW - ago : null,
         text: `line of ${pattern}`,
+        said: null,
         captures: [],
         source: 'lxd.log',
       }),

@@ -3,6 +3,7 @@
  * that the SDKs use, and untyped JSON read safely. Holds nothing of either platform.
  */
 import { createServer } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 
@@ -17,6 +18,8 @@ export interface Part {
 export interface Listener {
   readonly server: Server;
   readonly port: number;
+  /** `http`, or `https` where it speaks TLS; `ws` and `wss` likewise. */
+  url(kind: 'http' | 'ws'): string;
   close(): Promise<void>;
 }
 
@@ -84,14 +87,16 @@ export function sendReply(response: ServerResponse, reply: Reply): void {
 /** Listens on a free loopback port. Closing cuts every connection that is still open, so that no test waits for a keep-alive. */
 export async function listenOnLoopback(
   handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+  tls?: { readonly key: string; readonly cert: string },
 ): Promise<Listener> {
   const open = new Set<Socket>();
-  const server = createServer((request, response) => {
+  const answer = (request: IncomingMessage, response: ServerResponse): void => {
     handle(request, response).catch((error: unknown) => {
       if (!response.headersSent) sendReply(response, { status: 500, body: `test server: ${String(error)}` });
       else response.destroy();
     });
-  });
+  };
+  const server = tls === undefined ? createServer(answer) : createSecureServer(tls, answer);
   server.on('connection', (socket) => {
     open.add(socket);
     socket.once('close', () => open.delete(socket));
@@ -99,9 +104,11 @@ export async function listenOnLoopback(
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
   });
+  const { port } = server.address() as AddressInfo;
   return {
     server,
-    port: (server.address() as AddressInfo).port,
+    port,
+    url: (kind) => `${kind}${tls === undefined ? '' : 's'}://127.0.0.1:${port}`,
     async close() {
       for (const socket of open) socket.destroy();
       if (!server.listening) return;

@@ -1,7 +1,7 @@
 /** Builders for configuration and people, so that a test says only what it is about. */
-import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/cluster.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/ids.ts';
-import type { Person } from '../../src/domain/person.ts';
+import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/facts/cluster.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import type { Person } from '../../src/domain/policy/person.ts';
 
 function aMember(name: string, index = 1): Member {
   return { name: requireMemberName(name), host: `10.0.0.${index}`, port: 22 };

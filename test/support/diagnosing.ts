@@ -1,12 +1,31 @@
 /** Diagnose what a spec describes, and pick findings out of it. */
-import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
-import type { Finding, FindingKind } from '../../src/domain/finding.ts';
+import { diagnose } from '../../src/domain/diagnose/index.ts';
+import type { Evidence, Finding, FindingKind } from '../../src/domain/finding/finding.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import { actOf, causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
+import { evidenceWords } from '../../src/words/evidence.ts';
 import { observationOf } from './observation.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
 
-export function diagnosisOf(spec: ObservationSpec): Diagnosis {
-  return diagnose(observationOf(spec), RELEASES);
+export function evidenceInWords({ says, ...one }: Evidence) {
+  return { ...one, text: evidenceWords({ says }) };
+}
+
+/** Also as it is read. */
+export function inWords(finding: Finding) {
+  const way = { ...finding.way, act: actOf(finding) };
+  const evidence = finding.evidence.map(evidenceInWords);
+  return { ...finding, evidence, title: titleOf(finding), cause: causeOf(finding), way, next: nextOf(finding) };
+}
+
+export function diagnoseInWords(observation: ClusterObservation) {
+  const diagnosis = diagnose(observation, RELEASES);
+  return { ...diagnosis, findings: diagnosis.findings.map(inWords) };
+}
+
+export function diagnosisOf(spec: ObservationSpec) {
+  return diagnoseInWords(observationOf(spec));
 }
 
 /** `critical stale-counter m1,m2,m3`, one per finding, in order. */
@@ -19,7 +38,7 @@ export function kindsOf(spec: ObservationSpec): readonly FindingKind[] {
 }
 
 /** The only finding of that kind; throws when there is none or more than one. */
-export function findingOf(spec: ObservationSpec, kind: FindingKind): Finding {
+export function findingOf(spec: ObservationSpec, kind: FindingKind) {
   const found = diagnosisOf(spec).findings.filter((one) => one.kind === kind);
   const [first] = found;
   if (first === undefined || found.length > 1) {

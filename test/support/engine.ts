@@ -1,16 +1,16 @@
 /** An engine over a fake cluster, a fake clock and a store in memory, with a run that is drafted and approved as the app does it. */
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { BackupPolicy } from '../../src/domain/cluster.ts';
-import type { RunId } from '../../src/domain/ids.ts';
-import { newRun } from '../../src/domain/new-run.ts';
-import type { Plan, Strategy, Undo } from '../../src/domain/plan.ts';
+import type { BackupPolicy } from '../../src/domain/facts/cluster.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
+import { newRun } from '../../src/domain/run/new-run.ts';
+import type { Plan, Strategy, Undo } from '../../src/domain/plan/plan.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import type { Run } from '../../src/domain/run.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
+import type { Run } from '../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../src/engine/failpoints.ts';
 import { createRunner, type Runner } from '../../src/engine/runner.ts';
 import type { Store } from '../../src/ports/store.ts';
-import type { Log } from '../../src/ports/system.ts';
 import { aCluster } from './cluster.ts';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.ts';
 import { orderText } from './order-text.ts';
@@ -21,14 +21,7 @@ import { mortal, NEVER } from './mortal.ts';
 import type { DaemonState } from './observation-spec.ts';
 import { requirePlan, RUN } from './planning.ts';
 import { RELEASES } from './releases.ts';
-
-export const SILENT: Log = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  child: () => SILENT,
-};
+import { SILENT } from './silent-log.ts';
 
 export interface Rig {
   readonly world: FakeCluster;
@@ -46,6 +39,10 @@ export interface Rig {
   /** Another process on the same store: its own runner, nothing armed. */
   readonly restart: (changes?: Partial<RunnerDeps>) => Runner;
   readonly run: () => Promise<Run>;
+  /** What was said past the outbox. */
+  readonly told: readonly string[];
+  /** Runs that only another process can take up. */
+  readonly stranded: readonly RunId[];
   /** State per step, `kind@member=state`. */
   readonly steps: () => Promise<readonly string[]>;
 }
@@ -87,6 +84,8 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
   const markers = createFakeMarkers(time.clock);
   const store = createMemoryStore();
   const failpoints = createFailpoints();
+  const told: string[] = [];
+  const stranded: RunId[] = [];
   const cluster = { ...aCluster(), ...(options.backups === undefined ? {} : { backups: options.backups }) };
   const deps: RunnerDeps = {
     store,
@@ -101,7 +100,10 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
     log: SILENT,
     codeVersion: '0.1.0',
     failpoints,
+    whyLapsed: async () => null,
     onChange: () => undefined,
+    tell: (_run, words) => void told.push(words),
+    onStranded: (run) => void stranded.push(run),
   };
   await draftApproved(store, world, time, options);
   const life = { isOver: false };
@@ -118,6 +120,8 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
     time,
     store,
     failpoints,
+    told,
+    stranded,
     runner,
     startAndDieAt: (place, nth = 1) => dieAt(failpoints, life, { place, nth }, () => runner.start(RUN)),
     reconcileAndDieAt(place, nth = 1) {
@@ -152,18 +156,21 @@ async function draftApproved(
   const observation = world.observe();
   const cluster = aCluster();
   const planned = requirePlan(
-    planRecovery({
-      observation,
-      diagnosis: diagnose(observation, RELEASES),
-      cluster,
-      releases: RELEASES,
-      instances: 'keep',
-      strategy: strategy ?? null,
-      to: to ?? null,
-      undo: undo ?? null,
-      confirmStop: null,
-      run: id,
-    }),
+    planRecovery(
+      {
+        observation,
+        diagnosis: diagnose(observation, RELEASES),
+        cluster,
+        releases: RELEASES,
+        instances: 'keep',
+        strategy: strategy ?? null,
+        to: to ?? null,
+        undo: undo ?? null,
+        confirmStop: null,
+        run: id,
+      },
+      VERBS,
+    ),
   );
   const plan = altered === undefined ? planned : altered(planned);
   const compiled = plan.stages.flatMap(({ steps }) =>

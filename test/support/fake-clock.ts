@@ -11,7 +11,7 @@ export interface FakeTime {
 export function createFakeTime(start = NOW): FakeTime {
   let now = start;
   return {
-    clock: { nowMs: () => now, monotonicMs: () => now },
+    clock: { nowMs: () => Math.floor(now), monotonicMs: () => now },
     timers: {
       async sleep(ms, signal) {
         // A turn of the event loop, so that a test that loops for ever fails by its time limit and not by hanging the process.

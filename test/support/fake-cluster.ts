@@ -2,17 +2,18 @@
  * A cluster of three for the engine's tests: members with a daemon, a row and perhaps a patch file, that behave as LXD does after a
  * downgrade (lxd-facts §1, §10). Answers step texts and probes; single answers can be lost, refused or made to fail.
  */
-import { patchMark } from '../../src/domain/ids.ts';
-import type { ClusterObservation, NodeRow } from '../../src/domain/observation.ts';
-import type { StepKind } from '../../src/domain/plan.ts';
+import { patchMark } from '../../src/domain/base/ids.ts';
+import type { ClusterObservation, NodeRow } from '../../src/domain/facts/observation.ts';
+import type { StepKind } from '../../src/domain/plan/plan.ts';
 import { BUILDS } from './builds.ts';
 import { act, isDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
-import { lookText, requireOrder } from './order-text.ts';
+import { lookText, LOST, requireOrder } from './order-text.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import type { Clock } from '../../src/ports/system.ts';
 import type { Catalogue } from '../../src/engine/deps.ts';
 import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { observationOf, UNREACHABLE } from './observation.ts';
+import { aSnap } from './member-facts.ts';
 
 const HIGH = 402;
 const HEARTBEAT_MS = 10_000;
@@ -46,7 +47,20 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
   const members = ['m1', 'm2', 'm3'].map((name, index): FakeMember => {
     const file = { patch: false, wrote: null, writes: 0 };
     const id = index + 1;
-    return { name, id, build: '5.21.2', daemon, row: HIGH, ...file, held: true, dead: false, pid: 999 + id, facts: {} };
+    return {
+      name,
+      id,
+      build: '5.21.2',
+      daemon,
+      row: HIGH,
+      ...file,
+      held: true,
+      dead: false,
+      session: false,
+      prepared: false,
+      pid: 999 + id,
+      facts: {},
+    };
   });
   const mishaps = new Map<string, Mishap[]>();
 
@@ -64,6 +78,7 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
     catalogue: CATALOGUE,
     transport: {
       async exec(target, { text }) {
+        if (text.startsWith(LOST)) return exited(4, '');
         const { verb, call } = requireOrder(text);
         const at = `${call.kind}@${target.member.name}`;
         const isLook = verb === 'look';
@@ -99,13 +114,16 @@ function exited(code: number, stdout: string, stderr = ''): ExecOutcome {
 /** Exit code 0 is done, 124 was cut off, anything else failed. */
 const CATALOGUE: Catalogue = {
   readStep(_step, _stdout, exitCode) {
-    if (exitCode === 0) return { kind: 'done', note: 'done' };
-    return { kind: exitCode === 124 ? 'unknown' : 'failed', note: `exit code ${exitCode}` };
+    if (exitCode === 0) return { kind: 'done', note: { code: 'answer', status: 'done', values: {} } };
+    return { kind: exitCode === 124 ? 'unknown' : 'failed', note: { code: 'exit', exit: exitCode } };
   },
   lookText: ({ call }) => lookText(call),
   readLook(_step, stdout) {
     const said = new TextDecoder().decode(stdout);
-    return { kind: said === 'done' || said === 'not-done' ? said : 'unknown', note: said };
+    const isTold = said === 'done' || said === 'not-done';
+    return isTold
+      ? { kind: said, note: { code: 'look', found: said } }
+      : { kind: 'unknown', note: { code: 'look-exit', exit: 1 } };
   },
 };
 
@@ -143,15 +161,7 @@ function specOf(member: FakeMember, list: List, healingS: number): MemberSpec {
     kept: [build === '5.21.2' ? '5.21.3' : '5.21.2'],
     daemon: daemon === 'starting' ? 'crash-looping' : daemon,
     facts: {
-      snap: {
-        version,
-        revision,
-        tracking: '5.21/stable',
-        held,
-        inCohort: false,
-        disabled: false,
-        broken: false,
-      },
+      snap: aSnap({ version, revision, tracking: '5.21/stable', held }),
       leftovers: {
         patchGlobal: patch ? textOf(wrote) : null,
         patchLocal: false,

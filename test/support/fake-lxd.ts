@@ -2,8 +2,8 @@
  * What the members of the fake cluster do: a step takes effect, daemons start, take a patch file, write their own row and compare
  * it with all others, as LXD before the upstream fix does (lxd-facts §0, §1, §10).
  */
-import { assertNever } from '../../src/domain/assert-never.ts';
-import type { PatchParams, StepCall } from '../../src/domain/plan.ts';
+import { assertNever } from '../../src/domain/base/assert-never.ts';
+import type { PatchParams, StepCall } from '../../src/domain/plan/plan.ts';
 import { BUILDS } from './builds.ts';
 import type { DaemonState, MemberSpec } from './observation-spec.ts';
 
@@ -23,6 +23,10 @@ export interface FakeMember {
   writes: number;
   /** Switched off: it answers nothing. */
   dead: boolean;
+  /** Somebody has the client of LXD open there. */
+  session: boolean;
+  /** An upgrade has closed its store. */
+  prepared: boolean;
   pid: number;
   facts: NonNullable<MemberSpec['facts']>;
 }
@@ -67,6 +71,10 @@ export function act(world: FakeLxd, member: FakeMember, call: StepCall, now: num
     case 'run-sql':
       for (const statement of call.statements) apply(world, statement);
       return 0;
+    case 'end-change':
+      return 3;
+    case 'ask-snapd':
+      return member.session ? 4 : 0;
     case 'refresh':
       member.build = call.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
       begin(member);
@@ -74,6 +82,20 @@ export function act(world: FakeLxd, member: FakeMember, call: StepCall, now: num
       return 0;
     case 'check-refreshed':
       return isRefreshed(member, call.revision) && member.daemon !== 'serving' ? 0 : 4;
+    case 'check-staged':
+      return member.session ? 4 : 0;
+    case 'prepare-upgrade':
+    case 'tidy-upgrade':
+      member.prepared = call.kind === 'prepare-upgrade';
+      return 0;
+    case 'install-staged':
+      if (isRefreshed(member, call.revision)) return 0;
+      member.build = call.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
+      begin(member);
+      turn(world, now);
+      return 0;
+    case 'check-upgraded':
+      return isRefreshed(member, call.revision) ? 0 : 5;
     case 'start':
       begin(member);
       return 0;
@@ -109,10 +131,23 @@ export function isDone(world: FakeLxd, member: FakeMember, call: StepCall, now: 
       return !member.patch;
     case 'run-sql':
       return call.statements.every(({ rowIds, target }) => rowsOf(world, rowIds).every(({ row }) => row === target));
+    case 'end-change':
+      return true;
+    case 'ask-snapd':
+      return false;
     case 'refresh':
       return isRefreshed(member, call.revision) && member.daemon !== 'stopped';
     case 'check-refreshed':
       return isRefreshed(member, call.revision) && member.daemon !== 'serving';
+    case 'check-staged':
+    case 'check-upgraded':
+      return false;
+    case 'prepare-upgrade':
+      return member.prepared;
+    case 'install-staged':
+      return isRefreshed(member, call.revision) && member.daemon !== 'stopped';
+    case 'tidy-upgrade':
+      return !member.prepared;
     case 'start':
       return member.daemon !== 'stopped';
     case 'await-ready':

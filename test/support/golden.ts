@@ -4,12 +4,15 @@
  */
 import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check.ts';
 import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
-import type { Finding } from '../../src/domain/finding.ts';
-import type { ClusterObservation } from '../../src/domain/observation.ts';
-import type { Alternative, Plan, PlanStage, Planned, Refusal } from '../../src/domain/plan.ts';
+import type { Finding } from '../../src/domain/finding/finding.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { Alternative, PlanStage, Refusal } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
-import { plan } from './planning.ts';
+import { plan, type Told, type ToldPlan } from './planning.ts';
 import { RELEASES } from './releases.ts';
+import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
+import { checkWords } from '../../src/words/check.ts';
+import { evidenceWords } from '../../src/words/evidence.ts';
 
 export interface Scenario {
   /** File name of the golden. */
@@ -66,11 +69,11 @@ function describeFinding(finding: Finding): readonly string[] {
   return [
     '',
     `  ${finding.severity} ${finding.kind} (${finding.members.join(', ')})`,
-    `    ${finding.title}`,
-    `    ${finding.cause}`,
-    ...finding.evidence.map(({ member, source, at, text }) => `    - ${member} ${source} ${at}: ${text}`),
+    `    ${titleOf(finding)}`,
+    `    ${causeOf(finding)}`,
+    ...finding.evidence.map((one) => `    - ${one.member} ${one.source} ${one.at}: ${evidenceWords(one)}`),
     ...listed('    extensions missing', finding.extensionsMissing),
-    `    Next: ${finding.next}`,
+    `    Next: ${nextOf(finding)}`,
   ];
 }
 
@@ -78,7 +81,7 @@ function listed(title: string, words: readonly string[]): readonly string[] {
   return words.length === 0 ? [] : [`${title}: ${words.join(', ')}`];
 }
 
-function describePlanned(planned: Planned): readonly string[] {
+function describePlanned(planned: Told): readonly string[] {
   const answer =
     planned.kind === 'plan' ? describePlan(planned.plan, planned.recommended) : describeRefusal(planned.refusal);
   return [...answer, ...planned.alternatives.map(describeAlternative)];
@@ -92,7 +95,7 @@ function describeRefusal({ cluster, reasons, next }: Refusal): readonly string[]
   return [`  refused, ${cluster}`, ...reasons.map(({ code, text }) => `    ${code}: ${text}`), `    Next: ${next}`];
 }
 
-function describePlan(made: Plan, recommended: boolean): readonly string[] {
+function describePlan(made: ToldPlan, recommended: boolean): readonly string[] {
   const {
     run,
     cluster,
@@ -104,7 +107,7 @@ function describePlan(made: Plan, recommended: boolean): readonly string[] {
     irreversible,
     rollback,
     warnings,
-    around = [],
+    around,
     ...rest
   } = made;
   const { targets, ...lives } = baseline;
@@ -120,7 +123,7 @@ function describePlan(made: Plan, recommended: boolean): readonly string[] {
     ...targets.map((target) => `    End: ${JSON.stringify(target)}`),
     `    Baseline: ${JSON.stringify(lives)}`,
     ...Object.entries(rest)
-      .filter(([key]) => key !== 'fingerprint')
+      .filter(([key]) => key !== 'facts')
       .map(([key, value]) => `    ${key}: ${JSON.stringify(value)}`),
   ];
 }
@@ -138,6 +141,6 @@ function describeStage({ title, steps, after }: PlanStage): readonly string[] {
 function describeCheck({ verdict, count, schema, fixedIn, order, reasons }: CheckAnswer): readonly string[] {
   return [
     `  ${verdict}, ${count} extensions, schema ${schema}, fixed in ${fixedIn}, in this order: ${order.join(', ')}`,
-    ...reasons.map((reason) => `    ${reason}`),
+    ...reasons.map((reason) => `    ${checkWords(reason)}`),
   ];
 }

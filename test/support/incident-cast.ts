@@ -7,10 +7,11 @@ import {
   requireRunId,
   type MemberName,
   type RunId,
-} from '../../src/domain/ids.ts';
-import { newIncident, type Incident } from '../../src/domain/incident.ts';
-import type { Run, RunState, StepRecord } from '../../src/domain/run.ts';
+} from '../../src/domain/base/ids.ts';
+import { newIncident, type Incident } from '../../src/domain/incident/incident.ts';
+import type { Run, RunState, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
+import { because } from './why.ts';
 
 const MINUTE = 60_000;
 const BEGAN = Date.UTC(2026, 10, 23, 1, 12, 30);
@@ -52,7 +53,7 @@ export function theRun(id: RunId, state: RunState, from: number, to: number, don
     endedAt: at(to),
     approvals: [{ by: 'slack:U02BOB', describedAs: BOB, at: at(from - 1), decision: 'approve', reason: null }],
     explanation:
-      state === 'aborted' ? 'Aborted after a failed back-up on m5; nothing was changed in any database.' : null,
+      state === 'aborted' ? because('Aborted after a failed backup on m5; nothing was changed in any database.') : null,
     compiled: pairs.map(({ step, member }) => ({ id: step, member, text: commandOf(step, member) })),
     steps: pairs.map(({ step, member }, index) =>
       stepRecord(step, member, at(from + 0.3 + index * 0.5), index / 5 < done),
@@ -67,7 +68,14 @@ function commandOf(step: string, member: MemberName): string {
 
 function stepRecord(id: string, member: MemberName, startedAt: number, isDone: boolean): StepRecord {
   const facts = isDone
-    ? { state: 'done' as const, attempts: 1, startedAt, endedAt: startedAt + 9_000, exitCode: 0, note: 'done' }
+    ? {
+        state: 'done' as const,
+        attempts: 1,
+        startedAt,
+        endedAt: startedAt + 9_000,
+        exitCode: 0,
+        note: { code: 'answer', status: 'done', values: {} },
+      }
     : { state: 'pending' as const, attempts: 0, startedAt: null, endedAt: null, exitCode: null, note: null };
   return { id, member, output: null, ...facts };
 }

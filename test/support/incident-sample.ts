@@ -3,8 +3,8 @@
  * the first was aborted. For tests of the exports, the gallery and the benchmark; the same values at every call.
  */
 import { createPicture } from '../../src/adapters/picture/resvg.ts';
-import { entryHash, GENESIS_HASH } from '../../src/domain/timeline-chain.ts';
-import type { TimelineEntry } from '../../src/domain/timeline.ts';
+import { entryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { reportHtml } from '../../src/report/html.ts';
 import { createSubject, type ReportSubject } from '../../src/report/subject.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';

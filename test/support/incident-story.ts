@@ -1,6 +1,6 @@
 /** What happened in the made-up incident, entry by entry. */
-import type { RunId } from '../../src/domain/ids.ts';
-import type { MemberState, NewTimelineEntry } from '../../src/domain/timeline.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
+import type { MemberState, NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { ALICE, at, BOB, FIRST, INCIDENT, MEMBERS, SECOND, STEPS } from './incident-cast.ts';
 
 export interface Told extends Partial<NewTimelineEntry> {

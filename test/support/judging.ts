@@ -1,9 +1,11 @@
 /** The end of a recovery of three members to 387, as good as it can be; a test says what differs and reads what is missing. */
 import { diagnose } from '../../src/domain/diagnose/index.ts';
 import type { Diagnosis } from '../../src/domain/diagnose/types.ts';
-import type { ClusterListEntry, ClusterObservation } from '../../src/domain/observation.ts';
-import type { Plan } from '../../src/domain/plan.ts';
+import type { ClusterListEntry, ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { Plan } from '../../src/domain/plan/plan.ts';
 import { judgeEnd, type Unmet, type VerifyHistory } from '../../src/domain/verify/index.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
+import { unmetWords } from '../../src/words/runs/end.ts';
 import { NOW, observationOf } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { downgradedAll, plan, requirePlan } from './planning.ts';
@@ -50,6 +52,7 @@ export interface EndSpec {
 
 function unmetOf({ end = endOf(), diagnosed = {}, settingsAreBack, ...given }: EndSpec): readonly Unmet[] {
   const question = {
+    verbs: VERBS,
     plan: given.plan ?? requirePlan(plan(downgradedAll())),
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
@@ -61,6 +64,6 @@ function unmetOf({ end = endOf(), diagnosed = {}, settingsAreBack, ...given }: E
 /** One line per thing that is missing: code, member, whether waiting is of no use, and the sentence. */
 export function missing(spec: EndSpec): readonly string[] {
   return unmetOf(spec).map(
-    ({ code, member, lasting, text }) => `${code} ${member ?? 'all'}${lasting ? ' for good' : ''}: ${text}`,
+    (one) => `${one.code} ${one.member ?? 'all'}${one.lasting ? ' for good' : ''}: ${unmetWords(one)}`,
   );
 }

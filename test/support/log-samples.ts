@@ -35,11 +35,31 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   notify_failed: 'level=warning msg="Could not notify all nodes of database upgrade"',
   time_skew: 'level=warning msg="Time skew detected between leader and local"',
   patch_apply_failed: 'err="Failed applying patch \\"storage_rename\\": x"',
+  database_locked: 'err="Failed applying patch \\"storage_rename\\": database is locked"',
   local_buckets: 'Error: LXD no longer supports storage buckets backed by local storage drivers',
   upgrade_path: 'Error: Unsupported upgrade path, please first upgrade to LXD 4.0',
   recovery_tarball: 'level=warning msg="Recovery tarball located; attempting DB recovery"',
   recovery_patch_conflict: 'Error: Custom patches should not be applied during recovery',
   last_entry: 'level=warning msg="Dqlite last entry" index=120 term=4',
+  start_begins: 'level=info msg="LXD is starting" mode=normal path=/var/snap/lxd/common/lxd version=5.21.4',
+  schema_update_failed: 'Error: failed to apply update 55: UNIQUE constraint failed: storage_volumes.node_id',
+  tool_missing: `Error: Required tool 'zpool' is missing`,
+  bind_failed: 'Error: Bind network address: listen tcp 10.0.0.2:8443: bind: cannot assign requested address',
+  aborted: "lxd.daemon[12]: lxd: src/raft/uv_fs.c:566: UvFsMakeCompressedFile: Assertion `size <= max' failed.",
+  base_missing: 'lxd.daemon[12]: cannot locate base snap core22: No such file or directory',
+  already_running: 'level=error msg="Failed to start the daemon" err="LXD is already running"',
+  out_of_memory: 'systemd[1]: snap.lxd.daemon.service: A process of this unit has been killed by the OOM killer.',
+  illegal_instruction:
+    'lxd.daemon[12]: /snap/lxd/27037/commands/daemon.start: line 700: 99 Illegal instruction (core dumped) lxd',
+  not_spawned:
+    'systemd[12]: snap.lxd.daemon.service: Failed at step EXEC spawning /usr/bin/snap: No such file or directory',
+  confined: 'lxd.daemon[12]: cannot change profile for the next exec call: No such file or directory',
+  engine_error:
+    'err="Failed to initialize global database: failed to ensure schema: Failed to ensure schema: not an error"',
+  // captured, LXD 5.0.2, 2026-12-18
+  leader_ended:
+    'Error: Failed to initialize global database: failed to ensure schema: Failed to begin transaction: call exec-sql (budget 9.999982136s): receive: header: EOF',
+  no_space: 'err="write /var/snap/lxd/common/lxd/database/global/open-1: no space left on device"',
   snap_failed: 'lxd.daemon[12]: => LXD failed to start',
   snap_stop_reason: 'lxd.daemon[12]: => Stop reason is: host shutdown',
   snap_forced: 'lxd.daemon[12]: ==> Forcefully stopping LXD after 9 minutes wait',

@@ -1,6 +1,7 @@
 /** Markers in memory: who holds which member, for engines that share a cluster. Counts what was asked. */
 import type { Markers } from '../../src/engine/markers.ts';
 import type { Clock } from '../../src/ports/system.ts';
+import { LOST } from './order-text.ts';
 
 export interface FakeMarkers {
   /** Member to `installation run`. */
@@ -18,7 +19,13 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
   return {
     ...world,
     of: (installation) => ({
-      async take({ members, run, needMs, isOver }) {
+      guard: (member, run) => (world.held.get(member)?.owner === `${installation} ${run}` ? '' : LOST),
+      async traces({ members }) {
+        return members
+          .filter(({ name }) => world.held.has(name))
+          .map(({ name }) => ({ member: name, since: null, planned: null, healingS: null, found: [] }));
+      },
+      async take({ members, run, needMs, isOver, outranks = [] }) {
         const owner = `${installation} ${run}`;
         world.asked.push(`take ${owner}`);
         const now = clock.nowMs();
@@ -28,11 +35,13 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
         const isFree = (name: string): boolean => {
           const holder = world.held.get(name);
           if (holder === undefined || holder.owner === owner || holder.until <= now) return true;
+          if (outranks.some((one) => holder.owner === `${one.installation} ${one.run}`)) return true;
           return ended.has(holder.owner);
         };
         const others = answering.filter((name) => !isFree(name));
         const isForeign = (by: string | undefined): boolean => by !== undefined && !by.startsWith(`${installation} `);
         const takenOver = answering.filter((name) => isFree(name) && isForeign(world.held.get(name)?.owner));
+        const placed = answering.filter((name) => world.held.get(name)?.owner !== owner);
         for (const name of answering.filter(isFree)) world.held.set(name, { owner, until });
 
         /** Left behind by runs of this installation that ended. */
@@ -47,11 +56,14 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
         if (others.length > 0) {
           return {
             kind: 'refused',
-            reasons: others.map((name) => `${name} is held by ${world.held.get(name)?.owner}.`),
+            reasons: others.map((name) => ({
+              code: 'text',
+              text: `${name} is held by ${world.held.get(name)?.owner}.`,
+            })),
           };
         }
-        const silent = members.filter((name) => world.silent.has(name)).map((name) => `${name} did not answer.`);
-        return { kind: 'held', until, takenOver, silent };
+        const silent = members.filter((name) => world.silent.has(name));
+        return { kind: 'held', until, placed, takenOver, silent };
       },
       async prune(_cluster, _members, runs) {
         world.asked.push(`prune ${runs.join(' ')}`);

@@ -1,7 +1,37 @@
 /** The facts of one member that follow from its build and the state of its daemon; used by `observationOf`. */
-import type { LogFact, MemberFacts, NodesTable, ReadyAnswer, UnitFacts } from '../../src/domain/observation.ts';
+import { saidIn } from '../../src/lxd/parse/said.ts';
+import type {
+  LogFact,
+  MemberFacts,
+  NodesTable,
+  ReadyAnswer,
+  SnapFacts,
+  UnitFacts,
+} from '../../src/domain/facts/observation.ts';
 import { BUILDS, type Build } from './builds.ts';
 import { addressOf, binaryOf, type DaemonState, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
+
+/** Neither a patch file nor what a recovery by hand leaves behind. */
+export const NO_LEFTOVERS = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false } as const;
+
+/** An LXD that is not there. */
+export const NO_LXD = {
+  snap: null,
+  unit: null,
+  process: null,
+  ready: 'not-asked',
+  api: null,
+  binaries: [],
+  nodes: null,
+  clustered: null,
+  clusterAddress: null,
+} as const satisfies Partial<MemberFacts>;
+
+/** The snap of 5.0.2, held, and what is different about this one. */
+export function aSnap(changes: Partial<SnapFacts> = {}): SnapFacts {
+  const { version, revision, tracking } = BUILDS['5.0.2'];
+  return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...changes };
+}
 
 export function factsOf(
   spec: ObservationSpec,
@@ -21,15 +51,7 @@ export function factsOf(
     architecture: 'x86_64',
     clockOffsetMs: 0,
     install: 'snap',
-    snap: {
-      version: build.version,
-      revision: build.revision,
-      tracking: build.tracking,
-      held: true,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    },
+    snap: aSnap({ version: build.version, revision: build.revision, tracking: build.tracking }),
     changes: [],
     unit: unitOf(daemon),
     stateFile: stateFileOf(daemon),
@@ -55,7 +77,7 @@ export function factsOf(
     lacks: [],
     lxcfsPid: 900 + index,
     marker: null,
-    leftovers: { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false },
+    leftovers: NO_LEFTOVERS,
     disk: { databaseBytes: 20_000_000, freeBytes: 5_000_000_000 },
     stopKnowsCrashed: true,
     extensionBump: null,
@@ -118,7 +140,7 @@ const BEHIND =
 
 function logOf(daemon: DaemonState, build: Build, now: number): readonly LogFact[] {
   const line = (pattern: string, severity: string, text: string): LogFact => {
-    return { pattern, severity, at: now - 3_000, text, captures: [], source: 'lxd.log' };
+    return { pattern, severity, at: now - 3_000, text, said: saidIn(text), captures: [], source: 'lxd.log' };
   };
   if (daemon === 'crash-looping' || daemon === 'failed') {
     return [line('behind_fatal', 'fatal', BEHIND), line('daemon_start_failed', 'fatal', BEHIND)];

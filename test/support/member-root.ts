@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -38,10 +39,14 @@ for end in "" .sh .code; do [ -e "$key.$1$end" ] && { key="$key.$1"; break; }; d
 exit 0
 `;
 
-/** curl's part: per transfer the file of \`-o\`, the words of \`-w\`, an HTTP code from answers/curl.NAME.code (200). */
+/**
+ * curl's part: per transfer the file of \`-o\`, the words of \`-w\`, an HTTP code from answers/curl.NAME.code (200). With \`ipv4\` in the
+ * user's \`.curlrc\` it refuses a unix socket, as curl 7.88 does, unless it is told to leave that file out.
+ */
 const CURL = `#!/bin/sh
 PATH=/usr/bin:/bin
 printf 'curl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+if [ "\${1-}" != -q ] && grep -qsx ipv4 "$HOME/.curlrc"; then exit 7; fi
 early=no out= words=
 finish_one() {
   name=\${out##*/} code=200
@@ -81,8 +86,23 @@ export class MemberRoot {
 
   put(name: string, content: string | Uint8Array, mode = 0o644): void {
     mkdirSync(dirname(this.at(name)), { recursive: true });
+    // It may be a file of other members, too.
+    rmSync(this.at(name), { force: true });
     writeFileSync(this.at(name), content);
     chmodSync(this.at(name), mode);
+  }
+
+  install(name: string, binary: Binary): void {
+    if (typeof binary !== 'string') return this.put(name, binary, 0o755);
+    mkdirSync(dirname(this.at(name)), { recursive: true });
+    linkSync(binary, this.at(name));
+  }
+
+  /** When these processes started, in ticks of the kernel. */
+  started(ticks: Readonly<Record<number, number>>): void {
+    for (const [pid, at] of Object.entries(ticks)) {
+      this.put(`proc/${pid}/stat`, `${pid} (a (b) c) S 1${' 0'.repeat(17)} ${at} 0\n`);
+    }
   }
 
   link(name: string, target: string): void {
@@ -140,11 +160,14 @@ export class MemberRoot {
   }
 }
 
+/** Its bytes, or the path of a file that several members share. */
+type Binary = Uint8Array | string;
+
 /** Revision 30131 serves: 387 extensions, schema 73, as 5.21.2 does; 33110 (402) is kept beside it. */
-export function servingMember(binaries: { readonly current: Uint8Array; readonly kept: Uint8Array }): MemberRoot {
+export function servingMember(binaries: { readonly current: Binary; readonly kept: Binary }): MemberRoot {
   const root = new MemberRoot();
-  root.put('snap/lxd/30131/bin/lxd', binaries.current, 0o755);
-  root.put('snap/lxd/33110/sbin/lxd', binaries.kept, 0o755);
+  root.install('snap/lxd/30131/bin/lxd', binaries.current);
+  root.install('snap/lxd/33110/sbin/lxd', binaries.kept);
   root.link('snap/lxd/current', '30131');
   root.put(
     'snap/lxd/30131/commands/daemon.stop',
@@ -157,6 +180,7 @@ export function servingMember(binaries: { readonly current: Uint8Array; readonly
     'time="2026-11-23T04:35:58Z" level=warning msg="Time skew detected between leader and local"\n',
   );
   root.put(`${COMMON}/state`, '');
+  root.put('.curlrc', 'ipv4\n');
   root.put(`${COMMON}/lxd.pid`, '4242\n');
   root.put(`${COMMON}/lxcfs.pid`, '4100');
   root.link('proc/4242/exe', root.at('snap/lxd/30131/bin/lxd'));
@@ -164,6 +188,7 @@ export function servingMember(binaries: { readonly current: Uint8Array; readonly
   root.put('proc/4242/environ', 'A=b\0LXD_DIR=/x\0');
   root.put('proc/4100/cmdline', 'lxcfs\0/var/snap/lxd/common/var/lib/lxcfs\0-p\0/var/snap/lxd/common/lxcfs.pid\0');
   root.put('proc/4300/cmdline', '[lxc monitor] /var/snap/lxd/common/lxd/containers web1\0');
+  root.started({ 4242: 900, 4100: 200, 4300: 300, 4301: 400 });
   root.put(
     'proc/4301/cmdline',
     'qemu-system-x86_64\0-name\0vm1\0-pidfile\0/var/snap/lxd/common/lxd/logs/vm1/qemu.pid\0',

@@ -1,17 +1,18 @@
 /** Members that are to be brought to one build: the clusters, and the two strategies that do it. */
-import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/observation.ts';
-import type { Planned } from '../../src/domain/plan.ts';
+import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/facts/observation.ts';
+import type { Planned } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { observationOf, three } from './observation.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 import { plan } from './planning.ts';
+import { aSnap } from './member-facts.ts';
 
 export type Each = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
 
 export function snapOf(build: BuildName, changes: Partial<SnapFacts> = {}): SnapFacts {
   const { version, revision, tracking } = BUILDS[build];
-  return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...changes };
+  return aSnap({ version, revision, tracking, ...changes });
 }
 
 export function binaryLike(build: BuildName, changes: Partial<BinaryFacts> = {}): BinaryFacts {

@@ -3,7 +3,8 @@
  * gives each member a build, a state of its daemon and a row; facts that follow from those (ready answer, log, table) are derived
  * here as LXD behaves (lxd-facts §3), and `facts` overrides any of them.
  */
-import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/ids.ts';
+import { saidIn } from '../../src/lxd/parse/said.ts';
+import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
 import type {
   ClusterObservation,
   LogFact,
@@ -11,7 +12,7 @@ import type {
   NodeRow,
   NodesTable,
   Reach,
-} from '../../src/domain/observation.ts';
+} from '../../src/domain/facts/observation.ts';
 import { BUILDS } from './builds.ts';
 import { factsOf } from './member-facts.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
@@ -42,7 +43,7 @@ export function observationOf(spec: ObservationSpec): ClusterObservation {
 
 /** A recognised log line `ago` ms before the observation. */
 export function logLine(pattern: string, severity: string, text: string, ago = 3_000): LogFact {
-  return { pattern, severity, at: NOW - ago, text, captures: [], source: 'lxd.log' };
+  return { pattern, severity, at: NOW - ago, text, said: saidIn(text), captures: [], source: 'lxd.log' };
 }
 
 export const UNREACHABLE: Reach = { kind: 'unreachable', text: 'connect EHOSTUNREACH' };

@@ -1,5 +1,5 @@
 /** The texts of the fake cluster's catalogue: a verb, and the whole call, so that the members do what this very step says. */
-import type { StepCall } from '../../src/domain/plan.ts';
+import type { StepCall } from '../../src/domain/plan/plan.ts';
 
 /** What stands for the compiled text of a step. */
 export function orderText(call: StepCall): string {
@@ -9,6 +9,9 @@ export function orderText(call: StepCall): string {
 export function lookText(call: StepCall): string {
   return `look ${JSON.stringify(call)}`;
 }
+
+/** Goes before a text for a member that is not the run's any more: nothing of it runs there. */
+export const LOST = 'not yours\n';
 
 export interface Order {
   readonly verb: 'do' | 'look';

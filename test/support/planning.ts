@@ -1,9 +1,13 @@
 /** Observation → diagnosis → plan in one call, with the scenarios that several suites share. */
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import { requireRunId } from '../../src/domain/ids.ts';
-import type { ClusterObservation } from '../../src/domain/observation.ts';
-import type { Plan, Planned, RefusalCode } from '../../src/domain/plan.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { Plan, Planned, RefusalCode } from '../../src/domain/plan/plan.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
+import { VERBS } from '../../src/lxd/verbs/index.ts';
+import { plannedInWords } from '../../src/words/planned.ts';
+import { followUpWords, planWords, type PlanWords } from '../../src/words/plans/index.ts';
+import { stageTitle } from '../../src/words/plans/stages.ts';
 import { aCluster } from './cluster.ts';
 import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
@@ -25,12 +29,29 @@ function inputOf(observation: ClusterObservation, options: Partial<PlanInput> = 
   };
 }
 
-export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Planned {
-  return planRecovery(inputOf(observation, options));
+/** A plan with every text that a person reads of it. */
+export type ToldPlan = Omit<Plan, keyof PlanWords> & PlanWords;
+export type Told =
+  | Extract<Planned, { kind: 'refusal' }>
+  | (Omit<Extract<Planned, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan });
+
+export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Told {
+  const planned = plannedInWords(planRecovery(inputOf(observation, options), VERBS));
+  return planned.kind === 'plan' ? { ...planned, plan: told(planned.plan) } : planned;
 }
 
-export function requirePlan(planned: Planned): Plan {
-  if (planned.kind !== 'plan') throw new Error(`refused: ${JSON.stringify(planned.refusal)}`);
+function told(made: Plan): ToldPlan {
+  const { givenUp } = made;
+  return {
+    ...made,
+    ...planWords(made),
+    ...(givenUp === undefined ? {} : { givenUp: { ...givenUp, followUp: followUpWords(givenUp) } }),
+    stages: made.stages.map((stage) => ({ ...stage, title: stageTitle(made, stage) })),
+  };
+}
+
+export function requirePlan<Made>(planned: { kind: 'plan'; plan: Made } | { kind: 'refusal' }): Made {
+  if (planned.kind !== 'plan') throw new Error(`refused: ${JSON.stringify(planned)}`);
   return planned.plan;
 }
 

@@ -28,3 +28,5 @@ export const aheadOfOne = members(SERVING, WAITING, WAITING);
 export const allAhead = members(AHEAD, { ...AHEAD, held: false }, AHEAD);
 /** m3 is gone, and its row is the odd one. */
 export const deadAhead = members({ ...LOOPING, row: 387 }, { ...LOOPING, row: 387 }, { ...STOPPED, dead: true });
+/** m3 went lower and was patched by hand: all look green on its number. */
+export const patchedLow = members({ ...AHEAD, row: 387 }, { ...AHEAD, row: 387 }, SERVING);

@@ -1,6 +1,6 @@
 /** Steps on a member that is a directory: run a step's text or its look, and read what it said. */
-import { requireRunId } from '../../src/domain/ids.ts';
-import type { PatchParams, StepCall } from '../../src/domain/plan.ts';
+import { requireRunId } from '../../src/domain/base/ids.ts';
+import type { PatchParams, StepCall } from '../../src/domain/plan/plan.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
 import { parseLook, parseStepResult, type StepResult, type Verdict } from '../../src/lxd/step-result.ts';
 import { servingMember, type MemberRoot } from './member-root.ts';
@@ -10,6 +10,9 @@ export const PATCH: PatchParams = { target: 387, schema: 73, rowIds: [1, 2, 3], 
 export const WRITE: StepCall = { kind: 'write-patch', run: RUN, patch: PATCH };
 export const REMOVE: StepCall = { kind: 'remove-patch', run: RUN };
 export const BACK_UP: Extract<StepCall, { kind: 'back-up' }> = { kind: 'back-up', run: RUN, consistent: true };
+
+/** Between two looks of a step nothing has to pass here but a moment; how long it waits in all, `date` says. */
+const SLEEP = '#!/bin/sh\nPATH=/usr/bin:/bin exec sleep 0.02\n';
 
 export interface StepMembers {
   /** A member that serves. */
@@ -23,6 +26,7 @@ export function createStepMembers(): StepMembers {
   const roots: MemberRoot[] = [];
   const serving = (): MemberRoot => {
     const root = servingMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+    root.standIn('sleep', SLEEP);
     roots.push(root);
     return root;
   };

@@ -1,7 +1,8 @@
 /** What a person is told of each of several situations, as text to be held against a file: every reason, and the way forward. */
-import type { Plan, Planned, PlanStep } from '../../src/domain/plan.ts';
+import type { Plan, PlanStep } from '../../src/domain/plan/plan.ts';
+import type { Told } from './planning.ts';
 
-type Situations = Readonly<Record<string, () => Planned>>;
+type Situations = Readonly<Record<string, () => Told>>;
 
 /** Of a refusal all of it; of a plan its name alone. */
 export function told(situations: Situations): string {
@@ -62,7 +63,7 @@ function stepWords({ id, member, call, effect, timeoutMs }: PlanStep): string {
   return `${id} ${member} ${effect} within ${timeoutMs} ms: ${JSON.stringify(call)}`;
 }
 
-function blocks(situations: Situations, linesOf: (planned: Planned) => readonly string[]): string {
+function blocks(situations: Situations, linesOf: (planned: Told) => readonly string[]): string {
   return Object.entries(situations)
     .map(([name, make]) => `${[name, ...linesOf(make()).map((line) => `  ${line}`)].join('\n')}\n`)
     .join('\n');

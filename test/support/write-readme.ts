@@ -1,7 +1,9 @@
-/** `npm run readme`: renews the generated parts of the README. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** `npm run readme`: renews the generated parts of the README and of the pages under docs/. */
+import { writeFileSync } from 'node:fs';
+import { PAGES } from '../docs/pages.ts';
 import { withGeneratedParts } from './readme.ts';
 
-const PATH = fileURLToPath(new URL('../../README.md', import.meta.url));
-writeFileSync(PATH, withGeneratedParts(readFileSync(PATH, 'utf8')));
+for (const { path, text } of PAGES) {
+  const renewed = withGeneratedParts(text);
+  if (renewed !== text) writeFileSync(path, renewed);
+}

@@ -1,24 +1,27 @@
 /**
  * The console as a chat: posts and edits are printed, as text or as JSON lines. Owns what the last card's buttons are, and that an
- * edit prints what changed instead of the whole card again.
+ * edit does not print the whole card again: a screen shows the card of a run that goes on as it is, elsewhere a line says what is new.
  */
 import type { Action } from '../../chat/message.ts';
 import type { Data, RunData } from '../../domain/data.ts';
-import { isEnded } from '../../domain/run.ts';
-import { RUN_WORDS, STEP_SIGN } from '../../chat/words.ts';
+import { isEnded } from '../../domain/run/run.ts';
+import { RUN_WORDS, STEP_SIGN } from '../../words/cards.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import { padTo } from '../../chat/columns.ts';
 import { withFiles } from './files.ts';
 import { jsonLine } from './json.ts';
-import { renderMessage, type Layout } from './render.ts';
+import { createScreenCards, type LiveScreen } from './on-screen.ts';
+import { renderCard, renderMessage, type Layout } from './render.ts';
 
 export interface Output {
   /** Whole lines, without the last line break. */
   print(text: string): void;
   /** A line that the next output replaces; printed like any other where that can't be done. */
   progress(text: string): void;
+  /** Absent where nothing can be drawn twice. */
+  readonly screen?: LiveScreen;
 }
 
 export interface ConsoleChat extends ChatPort {
@@ -46,6 +49,8 @@ const MOST_SHOWN = 200;
 
 export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
   const shown = new Map<string, Shown>();
+  const { screen } = options.output;
+  const screenCards = screen === undefined ? null : createScreenCards({ ...options, screen });
   let last: { readonly id: string; readonly actions: readonly Action[] } | null = null;
 
   const remember = (id: string, thread: string | null, rendered: Rendered): void => {
@@ -68,7 +73,9 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
       const to = { channel: address.channel, user: address.user };
       options.output.print(jsonLine({ at: options.clock.nowMs(), kind, id, thread, to, rendered }));
     } else {
-      printText(options, { thread, rendered, before: kind === 'edit' ? before : null, isEdit: kind === 'edit' });
+      const isEdit = kind === 'edit';
+      const printed = { id, thread, rendered, before: isEdit ? before : null, isEdit };
+      if (screenCards?.shows(printed) !== true) printText(options, printed);
     }
     return { kind: 'delivered', externalId: id };
   };
@@ -103,20 +110,16 @@ function printText(options: ConsoleChatOptions, { thread, rendered, before, isEd
     if (changes.length > 0) output.print(changes.join('\n'));
     return;
   }
-  if (thread !== null) {
-    const lines = renderMessage(rendered.message, { ...layout, width: layout.width - 2 });
-    output.print(lines.map((line) => `${layout.style.faint('┊')} ${line}`.trimEnd()).join('\n'));
-    return;
-  }
-  output.print(`\n${renderMessage(rendered.message, layout).join('\n')}`);
+  output.print(renderCard(rendered.message, thread, layout));
 }
 
-/** The lines that say what is new in a run that goes on; null when the whole card is due (no run, or it ended or paused). */
+/** The lines that say what is new in a run that goes on; null when the whole card is due (no run, or it ended, paused, or waits for its time). */
 function changesOf(before: Data | null, after: Data | null): readonly string[] | null {
   if (after === null || after.kind !== 'run') return null;
   const earlier = before !== null && before.kind === 'run' ? before : null;
   const turned = earlier?.state !== after.state;
-  if (turned && (isEnded(after.state) || after.state === 'paused')) return null;
+  const isAppointed = after.state === 'approved' && after.startsAt !== null;
+  if (turned && (isEnded(after.state) || after.state === 'paused' || isAppointed)) return null;
   return [...(turned ? [`  ${after.run}: ${RUN_WORDS[after.state]}`] : []), ...stepChanges(earlier, after)];
 }
 

@@ -1,6 +1,6 @@
 /** TAB: the commands, then clusters, options and their values, out of the definitions. Pure. */
-import { assertNever } from '../../domain/assert-never.ts';
-import type { Command, ParamType } from '../../app/registry.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import type { Command, ParamType } from '../../app/call/registry.ts';
 
 export interface CompletionSource {
   readonly commands: readonly Command[];
@@ -44,6 +44,8 @@ function valuesOf(type: ParamType, commands: readonly Command[], clusters: reado
       return commands.map((command) => command.name);
     case 'enum':
       return type.values;
+    case 'moment':
+      return type.or;
     case 'run':
     case 'incident':
     case 'int':

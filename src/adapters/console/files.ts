@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Block, Message } from '../../chat/message.ts';
 import type { FilePart } from '../../ports/chat.ts';
+import { fileWords, notKeptWords } from '../../words/cli/terminal.ts';
 
 /** The message with the path of each file as small print. Without a directory, files are named and not kept. */
 export function withFiles(message: Message, files: readonly FilePart[], directory: string | null): Message {
@@ -14,15 +15,15 @@ export function withFiles(message: Message, files: readonly FilePart[], director
 }
 
 function noteOf(file: FilePart, directory: string | null): Block {
-  if (directory === null) return note(`Not kept here: ${file.name}`);
+  if (directory === null) return note(notKeptWords(file.name));
   const path = join(directory, file.name);
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     writeFileSync(path, file.bytes, { mode: 0o600 });
-    return note(`Written to ${path}`);
+    return note(fileWords(path, null));
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    return note(`Could not write ${path} (${reason}).`);
+    return note(fileWords(path, reason));
   }
 }
 

@@ -1,12 +1,15 @@
 /**
- * A person at a terminal: prompt, history, TAB, Ctrl-C. The first Ctrl-C during a command ends the waiting, not the work; at the
- * prompt it says how to leave. A button that needs a confirmation asks for it.
+ * A person at a terminal: prompt, history, TAB, Ctrl-C. One may type at any time; whoever enters the next line no longer waits for a run
+ * that is under way. The first Ctrl-C during a command ends the waiting as well, not the work; at the prompt it says how to leave. A
+ * button that needs a confirmation asks for it.
  */
-import { createInterface, type Interface } from 'node:readline';
+import { createInterface, type Interface, type Key } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { howToLeaveWords, noLongerWaitingWords, nothingDoneWords } from '../../words/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
 import { complete, type CompletionSource } from './complete.ts';
 import type { TerminalOutput } from './output.ts';
+import type { Screen, TypedLine } from './screen.ts';
 import type { ConsoleSession } from './session.ts';
 
 export interface InteractiveOptions {
@@ -18,11 +21,9 @@ export interface InteractiveOptions {
   readonly completion: CompletionSource;
   /** Fires when the process is asked to end. */
   readonly stop: AbortSignal;
+  /** What leaving means for a run that is under way. */
+  readonly afterwards: string;
 }
-
-const DETACHED = 'Not waiting any longer. What is under way goes on; "runs" shows it, "abort" stops it after its step.';
-const HOW_TO_LEAVE =
-  'Ctrl-D or "exit" leaves. A run that is under way finishes its step first, and goes on at the next start.';
 
 export async function runInteractive(options: InteractiveOptions): Promise<void> {
   const { session, output, stop } = options;
@@ -33,39 +34,73 @@ export async function runInteractive(options: InteractiveOptions): Promise<void>
     historySize: 500,
     removeHistoryDuplicates: true,
   });
+  const typed = typedLine(terminal, options.stdout);
   const state = { busy: new AbortController(), working: true };
-  // What arrives while a person types is printed above the prompt.
-  output.afterPrint(() => {
-    if (!state.working) terminal.prompt(true);
-  });
-  terminal.on('SIGINT', () => {
-    if (state.working && !state.busy.signal.aborted) {
-      output.print(DETACHED);
-      state.busy.abort();
-    } else {
-      output.print(HOW_TO_LEAVE);
-    }
-  });
-  stop.addEventListener('abort', () => terminal.close(), { once: true });
-  await session.settle(stop);
-  state.working = false;
-  prompt(terminal, session);
-  for await (const line of terminal) {
-    if (/^\s*(?:exit|quit|\/exit|\/quit)\s*$/i.test(line)) break;
+  /** Without a screen a prompt would stand in the middle of what is said. */
+  const work = (): void => {
     state.busy = new AbortController();
     state.working = true;
+    if (output.screen === undefined) output.typing(null);
+  };
+  const wait = (): void => {
+    state.working = false;
+    terminal.setPrompt(`${session.name}> `);
+    output.typing(typed);
+  };
+  terminal.on('SIGINT', () => {
+    if (state.working && !state.busy.signal.aborted) {
+      output.print(noLongerWaitingWords());
+      state.busy.abort();
+    } else {
+      output.print(howToLeaveWords(options.afterwards));
+    }
+  });
+  terminal.on('line', () => {
+    if (state.working) state.busy.abort();
+  });
+  terminal.on('close', () => output.typing(null));
+  if (output.screen !== undefined) makeWay(terminal, options.input, output.screen);
+  stop.addEventListener('abort', () => terminal.close(), { once: true });
+  await session.settle(stop);
+  wait();
+  for await (const line of terminal) {
+    if (/^\s*(?:exit|quit|\/exit|\/quit)\s*$/i.test(line)) break;
+    work();
     const go = await confirmed(line, options, terminal);
     if (go) await session.line(line, AbortSignal.any([state.busy.signal, stop]));
-    state.working = false;
+    else output.print(nothingDoneWords());
     if (stop.aborted) break;
-    prompt(terminal, session);
+    wait();
   }
   terminal.close();
 }
 
-function prompt(terminal: Interface, session: ConsoleSession): void {
-  terminal.setPrompt(`${session.name}> `);
-  terminal.prompt(true);
+function typedLine(terminal: Interface, stdout: Writable): TypedLine {
+  const rowsAbove = (): number => terminal.getCursorPos().rows;
+  return {
+    rowsAbove,
+    draw() {
+      // Readline goes up by as many rows before it draws.
+      stdout.write('\n'.repeat(rowsAbove()));
+      terminal.prompt(true);
+    },
+  };
+}
+
+/** Keys at which readline or the shell goes on in another row. */
+const LEAVE_ROW: ReadonlySet<string> = new Set(['return', 'enter', 'tab']);
+const LEAVE_ROW_WITH_CTRL: ReadonlySet<string> = new Set(['l', 'z']);
+
+/** What still changes is out of the way while the cursor moves by another hand than the screen's. */
+function makeWay(terminal: Interface, input: Readable, screen: Screen): void {
+  input.prependListener('keypress', (_text: string | undefined, key: Key | undefined) => {
+    const name = key?.name ?? '';
+    if (!LEAVE_ROW.has(name) && !(key?.ctrl === true && LEAVE_ROW_WITH_CTRL.has(name))) return;
+    screen.lift();
+    setImmediate(() => screen.draw());
+  });
+  // Back in the foreground, below what the shell has said.
+  terminal.on('SIGCONT', () => screen.draw());
 }
 
 async function confirmed(line: string, { chat, output }: InteractiveOptions, terminal: Interface): Promise<boolean> {

@@ -2,12 +2,12 @@
  * Message → lines of a terminal. Owns layout only; all text passes the escaper, colour is the style's. A message without blocks is
  * just its summary. Buttons are numbered choices.
  */
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
 import type { Block, Inline, Message } from '../../chat/message.ts';
 import { visibleLine, visibleLines } from '../../chat/visible.ts';
-import { shortTime } from '../../chat/words.ts';
+import { SEVERITY_SIGN, shortTime } from '../../words/cards.ts';
 import { padTo, widthOf } from '../../chat/columns.ts';
-import { wrap } from './columns.ts';
+import { unbroken, wrap } from './columns.ts';
 import type { Style } from './style.ts';
 import { renderTable } from './table.ts';
 
@@ -17,9 +17,18 @@ export interface Layout {
 }
 
 const INDENT = '  ';
+/** A heading that begins with the sign of a finding needs no other one. */
+const SIGNED = new RegExp(`^([${Object.values(SEVERITY_SIGN).join('')}]) (.+)$`, 's');
 /** A folded block of more lines than the first number shows the second. */
 const FOLD_ABOVE = 6;
 const FOLD_TO = 1;
+
+/** A card as it is printed: apart from what was said before, or on the rail of the card that it belongs to. */
+export function renderCard(message: Message, thread: string | null, layout: Layout): string {
+  if (thread === null) return `\n${renderMessage(message, layout).join('\n')}`;
+  const lines = renderMessage(message, { ...layout, width: layout.width - 2 });
+  return lines.map((line) => `${layout.style.faint('┊')} ${line}`.trimEnd()).join('\n');
+}
 
 export function renderMessage(message: Message, layout: Layout): readonly string[] {
   const inner = { ...layout, width: Math.max(20, layout.width - INDENT.length) };
@@ -37,7 +46,10 @@ export function renderMessage(message: Message, layout: Layout): readonly string
 }
 
 function headLines(message: Message, text: string, { width, style }: Layout): readonly string[] {
-  return wrap(`● ${visibleLine(text)}`, width).map((line) => style.toned(message.tone, line));
+  const [, sign = '●', words = text] = SIGNED.exec(text) ?? [];
+  return wrap(visibleLine(words), width - INDENT.length).map((line, index) =>
+    style.toned(message.tone, `${index === 0 ? `${sign} ` : INDENT}${line}`),
+  );
 }
 
 function needsSpace(block: Block, before: Block | undefined): boolean {
@@ -70,11 +82,14 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
   }
 }
 
-/** Styled where it fits on one line; a line that has to be wrapped stays plain. */
+/** Styled where it fits on one line; of a text that has to be wrapped only the commands are, which stay whole to be copied. */
 function inlineLines(parts: readonly Inline[], { width, style }: Layout): readonly string[] {
-  const plain = parts.map(plainOf).join('');
-  if (widthOf(plain) > width) return wrap(plain, width);
-  return [parts.map((part) => styledOf(part, style)).join('')];
+  if (widthOf(parts.map(plainOf).join('')) <= width) return [parts.map((part) => styledOf(part, style)).join('')];
+  const commands = parts.flatMap((part) => (part.kind === 'mono' ? [plainOf(part)] : []));
+  const whole = parts.map((part) => (part.kind === 'mono' ? unbroken(plainOf(part), width) : plainOf(part))).join('');
+  return wrap(whole, width).map((line) =>
+    commands.reduce((styled, command) => styled.replace(command, () => style.mono(command)), line),
+  );
 }
 
 function plainOf(part: Inline): string {

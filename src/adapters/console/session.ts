@@ -2,17 +2,18 @@
  * A console session: lines in, commands and presses out, as one person at a time. Owns `/as`, the numbers that press buttons, and
  * when a line is complete: its answer is out, the outbox is empty, and no run of this process is being worked on.
  */
-import type { HandleInbound, Inbound } from '../../app/inbound.ts';
+import type { HandleInbound, Inbound } from '../../app/door/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
-import type { RunId } from '../../domain/ids.ts';
-import type { Person } from '../../domain/person.ts';
-import type { Problem } from '../../domain/problem.ts';
+import type { RunId } from '../../domain/base/ids.ts';
+import type { Person } from '../../domain/policy/person.ts';
+import type { Problem } from '../../domain/base/problem.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
+import { TYPED_FAULTS } from '../../words/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
 
 /** What the composition root offers of the running Lockstep. */
-interface ConsoleBackend {
+export interface ConsoleBackend {
   readonly handle: HandleInbound;
   /** Cards that are due are out. */
   outboxIdle(): Promise<void>;
@@ -44,6 +45,8 @@ export interface ConsoleSession {
 }
 
 export const CONSOLE_ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
+/** What decoders put in place of bytes that are no UTF-8: what was meant is lost. */
+const NO_TEXT = '\ufffd';
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const AS = /^\/as(?:\s+(.*))?$/;
 const NUMBER = /^[+-]?[0-9]+$/;
@@ -98,6 +101,7 @@ export function createSession(options: SessionOptions): ConsoleSession {
     async line(text, detached) {
       const typed = text.trim();
       if (typed === '') return;
+      if (typed.includes(NO_TEXT)) return answer(noText());
       const as = AS.exec(typed);
       if (as !== null) return become(as[1]?.trim() ?? '');
       const asked = askedButton(chat, typed);
@@ -133,17 +137,13 @@ function aborted(signal: AbortSignal): Promise<void> {
 }
 
 function badName(): Problem {
-  return {
-    code: 'bad-argument',
-    text: '/as takes a name of letters, digits, dots, hyphens and underscores.',
-    next: '/as alice',
-  };
+  return { code: 'bad-argument', ...TYPED_FAULTS.name() };
+}
+
+function noText(): Problem {
+  return { code: 'control-characters', ...TYPED_FAULTS.bytes() };
 }
 
 function noButton(typed: string): Problem {
-  return {
-    code: 'bad-argument',
-    text: `There is no button ${typed.slice(0, 20)} on the last card.`,
-    next: 'Type the command itself, such as "approve"; "help" lists them.',
-  };
+  return { code: 'bad-argument', ...TYPED_FAULTS.button(typed.slice(0, 20)) };
 }

@@ -12,8 +12,7 @@ import {
   type MessageContextMenuCommandInteraction,
   type ModalSubmitInteraction,
 } from 'discord.js';
-import type { ForeignNote } from '../../app/note.ts';
-import type { Given } from './lines.ts';
+import type { Fields as Given } from '../../app/line/parse-fields.ts';
 import type { Payload } from './render.ts';
 import type { Ack } from './replies.ts';
 
@@ -28,7 +27,11 @@ const EPHEMERAL = MessageFlags.Ephemeral;
 export function ackOf(interaction: Answerable): Ack {
   return {
     editReply: async (payload) => (await interaction.editReply(forLibrary(payload))).id,
-    followUp: async (payload) => (await interaction.followUp({ ...forLibrary(payload), flags: EPHEMERAL })).id,
+    async followUp(payload, seenBy) {
+      const words = forLibrary(payload);
+      const sent = interaction.followUp(seenBy === 'person' ? { ...words, flags: EPHEMERAL } : words);
+      return (await sent).id;
+    },
     async editMessage(id, payload) {
       await interaction.webhook.editMessage(id, forLibrary(payload));
     },
@@ -60,23 +63,6 @@ export function givenOf(options: readonly CommandInteractionOption[]): Given {
   return Object.fromEntries(
     list.flatMap(({ name, value }) => (value === undefined || value === null ? [] : [[name, value] as const])),
   );
-}
-
-/** A message that was handed over; without the message-content intent this is the only way to read one. */
-export function noteOf({ targetMessage }: Pick<MessageContextMenuCommandInteraction, 'targetMessage'>): ForeignNote {
-  const { author, content, embeds, attachments } = targetMessage;
-  const body = [
-    content,
-    ...embeds.flatMap(({ title, description }) => [title, description]),
-    ...attachments.map(({ name }) => `[file ${name}]`),
-  ].filter((text): text is string => text !== null && text !== '');
-  return {
-    text: body.join('\n'),
-    author: author.username,
-    permalink: targetMessage.url,
-    writtenAt: targetMessage.createdTimestamp,
-    messageId: targetMessage.id,
-  };
 }
 
 type Fields = ReadonlyMap<string, string | readonly string[]>;

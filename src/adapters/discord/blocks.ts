@@ -3,11 +3,12 @@
  * are left to `render.ts`, which knows the files.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { shortTime } from '../../chat/words.ts';
+import { shortTime } from '../../words/cards.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { cut } from '../kit/cut.ts';
 import type { Atom, Part } from './clamp.ts';
-import { boldText, cut, escapeLine, escapeText, fenceLines, guardLine, monoText } from './escape.ts';
+import { boldText, escapeLine, escapeText, fenceLines, guardLine, monoText } from './escape.ts';
 import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
 

@@ -3,12 +3,13 @@
  * there, and trying again with a new client where the library gives up. Resuming a dropped session is the library's own.
  */
 import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from 'discord.js';
-import type { Started } from '../../app/surface.ts';
+import type { Started } from '../../app/door/surface.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import type { Log, Timers } from '../../ports/system.ts';
+import { cut } from '../kit/cut.ts';
 import { restOptions, type RestOptions } from './api.ts';
-import { codeOf, statusOf, TOKEN_REFUSED } from './errors.ts';
-import { cut } from './escape.ts';
+import { codeOf, statusOf } from './errors.ts';
+import { TOKEN_REFUSED } from './refusals.ts';
 
 export interface ConnectOptions {
   readonly token: string;
@@ -24,6 +25,8 @@ export interface ConnectOptions {
 export interface Connection {
   /** `attach` gets each client before it logs in. */
   start(attach: (client: Client) => void): Promise<Started>;
+  /** The client that is there is given up, and another one made. */
+  renew(): void;
   stop(): Promise<void>;
 }
 
@@ -31,6 +34,9 @@ const FIRST_PAUSE_MS = 2_000;
 const MOST_PAUSE_MS = 60_000;
 /** A token that is refused is not asked about often: invalid requests count against this address. */
 const REFUSED_PAUSE_MS = 5 * 60_000;
+/** Discord takes 1000 new sessions a day: one that breaks the library again and again may not use them up. */
+const BROKEN_PAUSE_MS = 15_000;
+const MOST_BROKEN_PAUSE_MS = 10 * 60_000;
 
 /** https://discord.com/developers/docs/topics/opcodes-and-status-codes#gateway-gateway-close-event-codes */
 const CLOSED: Readonly<Record<number, string>> = {
@@ -53,13 +59,18 @@ export function createConnection(options: ConnectOptions): Connection {
   const stopping = new AbortController();
   let loop: Promise<void> | null = null;
   let reason = 'Discord has not answered yet.';
+  let broken = 0;
+  let giveUp: (ended: Ended) => void = () => undefined;
 
   async function keepTrying(attach: (client: Client) => void, ready: (as: string) => void): Promise<void> {
     let pause = FIRST_PAUSE_MS;
     while (!stopping.signal.aborted) {
       const client = makeClient(options);
       attach(client);
-      const ended = await runClient(client, {
+      const renewed = new Promise<Ended>((resolve) => {
+        giveUp = resolve;
+      });
+      const running = runClient(client, {
         token: options.token,
         log,
         stopping: stopping.signal,
@@ -68,6 +79,7 @@ export function createConnection(options: ConnectOptions): Connection {
           ready(as);
         },
       });
+      const ended = await Promise.race([running, renewed]);
       await client.destroy();
       if (ended === null) return;
       reason = ended.reason;
@@ -89,6 +101,11 @@ export function createConnection(options: ConnectOptions): Connection {
       const started = await Promise.race([ready, late]);
       limit.abort();
       return started;
+    },
+    renew() {
+      const pauseMs = Math.min(BROKEN_PAUSE_MS * 2 ** broken, MOST_BROKEN_PAUSE_MS);
+      broken = Math.min(broken + 1, 10);
+      giveUp({ reason: 'Its library met an error of its own.', pauseMs });
     },
     async stop() {
       stopping.abort();
@@ -130,7 +147,6 @@ function runClient(client: Client, { token, log, stopping, onReady }: Running): 
       const known = CLOSED[code];
       resolve({ reason: known ?? `Discord closed the connection for good (${code}).`, pauseMs: REFUSED_PAUSE_MS });
     });
-    client.on(Events.Invalidated, () => resolve({ reason: 'Discord ended the session.', pauseMs: null }));
     client.login(token).then(
       // A login that was under way at the stop would leave a socket behind.
       () => (stopping.aborted ? client.destroy() : undefined),

@@ -1,23 +1,25 @@
 /**
- * Posting and editing: where a message goes (channel, thread, one person), and what Discord's answer means. Owns making and waking of
- * threads, and the other way to tell people when a thread can't be used. Resolves, never rejects.
+ * Posting and editing: where a message goes (channel, thread, one person), and what Discord's answer means. Owns that what stands
+ * there is what was sent, and the other ways to tell people. Resolves, never rejects.
  */
-import { createHash } from 'node:crypto';
-import type { RESTPostAPIChannelMessageJSONBody } from 'discord.js';
 import type { Action } from '../../chat/message.ts';
 import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
+import { createBounded, type Bounded } from '../kit/bounded.ts';
 import type { Api } from './api.ts';
-import { createBounded, type Bounded } from './bounded.ts';
-import { CODES, codeOf, failureOf } from './errors.ts';
-import { MESSAGE } from './limits.ts';
-import { renderPayload, type Payload } from './render.ts';
-import type { Replies, Reply } from './replies.ts';
+import { bodyOf, referenceOf, saysTheSame, uniqueOf } from './body.ts';
+import { codeOf, failureOf, isRefused, wayRound, type Attempt } from './errors.ts';
+import { sendFitting } from './fitting.ts';
+import { CODES } from './refusals.ts';
+import { renderPayload } from './render.ts';
+import type { Replies } from './replies.ts';
 import { createThreads, type Spot, type Threads } from './threads.ts';
+import { createWaysRound, type WaysRound } from './ways-round.ts';
 
 export interface Delivering {
   post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery>;
   edit(address: Address, externalId: string, rendered: Rendered): Promise<Delivery>;
+  linkTo(address: Address, externalId: string): Promise<string | null>;
 }
 
 export interface DeliverDeps {
@@ -32,160 +34,148 @@ const MOST_KNOWN = 2000;
 
 export function createDelivering(deps: DeliverDeps): Delivering {
   const spots = createBounded<Spot>(MOST_KNOWN);
-  const privates = createBounded<Reply>(MOST_KNOWN);
   const threads = createThreads({ api: deps.api, log: deps.log, spots });
-  const state: State = { ...deps, spots, privates, threads };
+  const state: State = { ...deps, spots, threads, round: createWaysRound({ ...deps, spots }) };
   return {
     post: (address, rendered, nonce) => post(state, address, rendered, nonce),
     edit: (address, id, rendered) => edit(state, address, id, rendered),
+    async linkTo(address, id) {
+      const channel = spots.get(id)?.channel ?? address.thread ?? address.channel;
+      const home = await deps.api.getChannel(address.channel).catch(() => null);
+      const guild = home !== null && 'guild_id' in home ? home.guild_id : undefined;
+      return guild === undefined ? null : `https://discord.com/channels/${guild}/${channel}/${id}`;
+    },
   };
 }
 
 interface State extends DeliverDeps {
   readonly spots: Bounded<Spot>;
-  readonly privates: Bounded<Reply>;
   readonly threads: Threads;
+  readonly round: WaysRound;
 }
 
 async function post(state: State, address: Address, rendered: Rendered, nonce: string): Promise<Delivery> {
   remember(state, rendered);
-  if (address.user === null) return postOpen(state, address, rendered, nonce, null);
-  const reply = state.replies.find(address);
-  const said = reply === null ? null : await sayPrivately(state, reply, rendered);
-  return said ?? postOpen(state, address, rendered, nonce, address.user);
+  const said = address.user === null ? null : await state.round.whisper(address, rendered);
+  const calls = address.user === null ? (rendered.calls ?? []) : [`discord:${address.user}`];
+  return said ?? postOpen(state, address, rendered, { nonce, calls });
 }
 
-/** Null when it has to be said in the open, to that person by name. */
-async function sayPrivately(state: State, reply: Reply, rendered: Rendered): Promise<Delivery | null> {
-  try {
-    const id = await reply.say(renderPayload(rendered));
-    state.privates.set(id, reply);
-    return { kind: 'delivered', externalId: id };
-  } catch (error) {
-    state.log.warn('a private answer was refused and is given in the channel', { code: codeOf(error) });
-    return null;
-  }
+interface Manner {
+  readonly nonce: string;
+  /** Principals who are called by it. */
+  readonly calls: readonly string[];
 }
 
-async function postOpen(
-  state: State,
-  address: Address,
-  rendered: Rendered,
-  nonce: string,
-  names: string | null,
-): Promise<Delivery> {
-  const send = async (channel: string, under: string | null, message: Rendered): Promise<string> => {
-    const payload = renderPayload(message);
-    const body = { ...bodyOf(payload, names), ...uniqueOf(nonce), ...referenceOf(under) };
-    const sent = await state.api.createMessage(channel, body, payload.files);
-    state.spots.set(sent.id, { channel, summary: message.message.summary });
-    return sent.id;
-  };
+async function postOpen(state: State, address: Address, rendered: Rendered, manner: Manner): Promise<Delivery> {
   const attempt = { what: 'post', channel: address.channel, thread: address.thread } as const;
-  const through = (message: Rendered): Promise<string> =>
-    state.threads.into(address, message.message.summary, (channel, under) => send(channel, under, message));
   try {
-    const id = await insistWithoutFiles(rendered, through);
+    const id = await sendFitting({ log: state.log, attempt }, rendered, (less) =>
+      state.threads.into(address, less.message.summary, (channel, under) =>
+        send(state, less, { channel, under, manner }),
+      ),
+    );
     state.replies.current()?.published();
     return { kind: 'delivered', externalId: id };
   } catch (error) {
-    return failed(state, error, attempt);
+    return otherwise(state, error, { address, rendered, attempt });
   }
 }
 
-/** Files that the server does not take are left out, and the message says so. */
-async function insistWithoutFiles<T>(rendered: Rendered, send: (rendered: Rendered) => Promise<T>): Promise<T> {
-  try {
-    return await send(rendered);
-  } catch (error) {
-    if (codeOf(error) !== CODES.tooLarge || rendered.files === undefined || rendered.files.length === 0) throw error;
-    const names = rendered.files.map(({ name }) => name).join(', ');
-    const told = { kind: 'plain', text: `Larger than this server takes, and left out: ${names}.` } as const;
-    const { message } = rendered;
-    const blocks = [...message.blocks, { kind: 'note', parts: [told] } as const];
-    return send({ data: rendered.data, message: { ...message, blocks } });
+interface Spotted {
+  readonly channel: string;
+  readonly under: string | null;
+  readonly manner: Manner;
+}
+
+async function send(state: State, rendered: Rendered, { channel, under, manner }: Spotted): Promise<string> {
+  const payload = renderPayload(rendered);
+  const body = bodyOf(payload, manner.calls);
+  const sent = await state.api.createMessage(
+    channel,
+    { ...body, ...uniqueOf(manner.nonce), ...referenceOf(under) },
+    payload.files,
+  );
+  state.spots.set(sent.id, { channel, summary: rendered.message.summary });
+  // The answer to an earlier attempt was lost, and the card has changed since.
+  if (!saysTheSame(sent, { ...body, embeds: payload.embeds })) {
+    await state.api.editMessage(channel, sent.id, body, payload.files);
   }
+  return sent.id;
 }
 
 async function edit(state: State, address: Address, id: string, rendered: Rendered): Promise<Delivery> {
   remember(state, rendered);
-  const secret = state.privates.get(id);
-  if (secret !== undefined) return editPrivate(state, secret, { address, id, rendered });
+  const changed = await state.round.edit(id, rendered);
+  if (changed !== null) return changed;
+  // When the token has died, a new message in the channel takes the place of the private one.
+  const person = state.round.personOf(id);
+  if (person !== null)
+    return postOpen(state, address, rendered, { nonce: `${id}:again`, calls: [`discord:${person}`] });
+  const attempt = { what: 'edit', channel: address.channel, thread: address.thread } as const;
   const known = state.spots.get(id)?.channel;
   const places = known === undefined ? [...new Set([address.thread ?? address.channel, address.channel])] : [known];
   let last: unknown = null;
   for (const channel of places) {
     try {
-      await insistWithoutFiles(rendered, (message) => editAt(state, channel, id, message));
+      await sendFitting({ log: state.log, attempt }, rendered, (less) => editAt(state, channel, id, less));
       state.spots.set(id, { channel, summary: rendered.message.summary });
       return { kind: 'delivered', externalId: id };
     } catch (error) {
       last = error;
+      if (channel !== address.channel && isClosedThread(error)) return moveOut(state, address, id, rendered);
       const code = codeOf(error);
       // It may stand in the channel: a thread that could not be used is answered there.
       if (code !== CODES.unknownMessage && code !== CODES.unknownChannel) break;
     }
   }
-  return failed(state, last, { what: 'edit', channel: address.channel, thread: address.thread });
+  return otherwise(state, last, { address, rendered, attempt });
+}
+
+/** Without Manage Threads nobody may change anything there: https://discord.com/developers/docs/topics/threads#locked-threads */
+function isClosedThread(error: unknown): boolean {
+  const code = codeOf(error);
+  return code === CODES.missingPermissions || (wayRound(error) === 'channel' && failureKind(error) === 'blocked');
+}
+
+function failureKind(error: unknown): Delivery['kind'] {
+  return failureOf(error, { what: 'edit', channel: '', thread: null }).kind;
+}
+
+/** The card goes on in the channel. */
+function moveOut(state: State, address: Address, id: string, rendered: Rendered): Promise<Delivery> {
+  state.log.warn('a thread takes no changes any more; its card goes on in the channel', { thread: address.thread });
+  return postOpen(state, { ...address, thread: null }, rendered, { nonce: `${id}:moved`, calls: [] });
 }
 
 function editAt(state: State, channel: string, id: string, rendered: Rendered): Promise<unknown> {
   const payload = renderPayload(rendered);
-  return state.threads.awake(channel, () => state.api.editMessage(channel, id, bodyOf(payload, null), payload.files));
+  return state.threads.awake(channel, () => state.api.editMessage(channel, id, bodyOf(payload), payload.files));
 }
 
-/** When the token has died, a new message in the channel takes the place of the private one. */
-async function editPrivate(
-  state: State,
-  reply: Reply,
-  { address, id, rendered }: { readonly address: Address; readonly id: string; readonly rendered: Rendered },
-): Promise<Delivery> {
-  try {
-    if (reply.isLive()) {
-      await reply.edit(id, renderPayload(rendered));
-      return { kind: 'delivered', externalId: id };
-    }
-  } catch (error) {
-    state.log.warn('a private answer can not be changed any more', { code: codeOf(error) });
-  }
-  return postOpen(state, address, rendered, `${id}:again`, reply.user);
+interface Refused {
+  readonly address: Address;
+  readonly rendered: Rendered;
+  readonly attempt: Attempt;
 }
 
-function failed(state: State, error: unknown, attempt: Parameters<typeof failureOf>[1]): Delivery {
+/** What the refusal means, unless people can be told another way. */
+async function otherwise(state: State, error: unknown, { address, rendered, attempt }: Refused): Promise<Delivery> {
   const failure = failureOf(error, attempt);
-  const code = codeOf(error);
-  if (code === CODES.badForm)
-    state.log.error('Discord refused the form of a message', { channel: attempt.channel }, error);
-  return failure;
+  const { log } = state;
+  if (codeOf(error) === CODES.badForm)
+    log.error('Discord refused the form of a message', { channel: attempt.channel }, error);
+  if (wayRound(error) !== 'answer' && (attempt.what === 'edit' || !isRefused(error))) return failure;
+  try {
+    return (await state.round.answer(address, rendered, failure.reason)) ?? failure;
+  } catch (second) {
+    log.warn('nobody could be told of it directly', { code: codeOf(second) });
+    return failure;
+  }
 }
 
 function remember(state: State, { message }: Rendered): void {
   for (const action of message.actions) {
     if (action.confirm !== null || action.ask !== undefined) state.actions.set(action.token, action);
   }
-}
-
-/** The same card posted twice is one message: https://discord.com/developers/docs/resources/message#create-message */
-export function uniqueOf(nonce: string): { readonly nonce: string; readonly enforce_nonce: true } {
-  const hash = createHash('sha256').update(nonce).digest('base64url');
-  return { nonce: hash.slice(0, MESSAGE.nonce - 1), enforce_nonce: true };
-}
-
-function referenceOf(under: string | null): Pick<RESTPostAPIChannelMessageJSONBody, 'message_reference'> {
-  return under === null ? {} : { message_reference: { message_id: under, fail_if_not_exists: false } };
-}
-
-function bodyOf(
-  payload: Payload,
-  names: string | null,
-): Required<
-  Pick<RESTPostAPIChannelMessageJSONBody, 'content' | 'embeds' | 'components' | 'allowed_mentions' | 'attachments'>
-> {
-  return {
-    content: names === null ? payload.content : `<@${names}> ${payload.content}`,
-    embeds: [...payload.embeds],
-    components: [...payload.components],
-    allowed_mentions: names === null ? { parse: [] } : { parse: [], users: [names] },
-    attachments: payload.files.map(({ name }, id) => ({ id, filename: name })),
-  };
 }

@@ -48,13 +48,6 @@ export function fenceLines(text: string): readonly string[] {
   return visibleLines(text.replace(/\n+$/, '')).map(quietTicks);
 }
 
-export function fence(lines: readonly string[]): string {
-  return `\`\`\`\n${lines.join('\n')}\n\`\`\``;
-}
-
-/** What one adds to a fence's content by `fence`. */
-export const FENCE_COST = fence(['']).length;
-
 function quietTicks(line: string): string {
   return line.replace(/`{3,}/g, (run) => QUIET_TICK.repeat(run.length));
 }
@@ -64,13 +57,7 @@ export function unescape(text: string): string {
   return text.replace(/\\([^0-9A-Za-z\s])/g, '$1');
 }
 
-/** At most `length` UTF-16 units, cut between characters, with a sign that it was cut. For text that is not escaped yet. */
-export function cut(text: string, length: number): string {
-  if (text.length <= length) return text;
-  return `${text.slice(0, Math.max(0, length - 1)).replace(/[\ud800-\udbff]$/, '')}…`.slice(0, length);
-}
-
-/** The same for escaped text: a cut leaves no lone backslash behind. */
+/** `cut` for text that is escaped: no lone backslash is left behind. */
 export function cutEscaped(text: string, length: number): string {
   if (text.length <= length) return text;
   const short = text.slice(0, Math.max(0, length - 1)).replace(/[\ud800-\udbff]$/, '');

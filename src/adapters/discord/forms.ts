@@ -1,20 +1,20 @@
 /**
- * Modals ⇄ command lines: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
+ * Modals ⇄ commands: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
  * forms and their fields. Pure; the choices of a list come in as values.
  */
 import { LabelBuilder, ModalBuilder, StringSelectMenuBuilder, TextInputBuilder, TextInputStyle } from 'discord.js';
-import type { Param } from '../../app/registry.ts';
-import type { Choice, CommandShape } from '../../app/surface.ts';
+import type { Fields as Given } from '../../app/line/parse-fields.ts';
+import type { Param } from '../../app/call/registry.ts';
+import type { Choice, CommandShape } from '../../app/door/surface.ts';
 import type { Ask } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
+import { cut } from '../kit/cut.ts';
+import { givenIn, hasForm, LONGEST_TEXT, offered } from '../kit/forms.ts';
 import { stepId, readStep } from './buttons.ts';
-import { cut } from './escape.ts';
 import { COMPONENT } from './limits.ts';
-import { lineOf, type Given } from './lines.ts';
 
 const FORM = 'form:';
 const WORDS_FIELD = 'words';
-const LONGEST_TEXT = 1500;
 
 /** What a submitted modal stands for. */
 export type Submitted =
@@ -24,7 +24,7 @@ export type Submitted =
 
 /** A command asks by its form when nothing at all was typed behind it. */
 export function wantsForm(command: CommandShape, given: Given): boolean {
-  return command.form !== undefined && command.form.length > 0 && Object.keys(given).length === 0;
+  return hasForm(command) && Object.keys(given).length === 0;
 }
 
 /** `choices` by the parameter's name, for those whose values the app knows; without any a text is typed. */
@@ -60,23 +60,14 @@ function fieldOf(name: string, param: Param, choices: readonly Choice[]): LabelB
   );
 }
 
-function listOf(
-  param: Param,
-  choices: readonly Choice[],
-): readonly { readonly label: string; readonly value: string }[] {
-  const all =
-    param.type.kind === 'enum' ? param.type.values.map((value) => ({ label: value, value })) : uniqueChoices(choices);
-  if (param.type.kind === 'flag') return [{ label: 'yes', value: 'yes' }];
+/** A list that would be cut is typed instead. */
+function listOf(param: Param, choices: readonly Choice[]): readonly Choice[] {
+  const all = offered(param, choices, COMPONENT.selectOptionValue);
   if (all.length > COMPONENT.selectOptions) return [];
   return all.map(({ label, value }) => ({
     label: cut(visibleLine(label), COMPONENT.selectOptionLabel) || value,
     value,
   }));
-}
-
-function uniqueChoices(choices: readonly Choice[]): readonly Choice[] {
-  const fitting = choices.filter(({ value }) => value !== '' && value.length <= COMPONENT.selectOptionValue);
-  return fitting.filter(({ value }, at) => fitting.findIndex((other) => other.value === value) === at);
 }
 
 export function askForm(
@@ -107,16 +98,12 @@ export function readSubmitted(customId: string): Submitted {
   return step.kind === 'ask' ? { kind: 'press', token: step.token } : { kind: 'unknown' };
 }
 
-/** Fields as submitted, by their id. A list gives its chosen values, a flag counts when it was chosen. */
-export function formLine(command: CommandShape, fields: ReadonlyMap<string, string | readonly string[]>): string {
-  const given: Record<string, string | boolean> = {};
-  for (const [name, value] of fields) {
-    const param = command.params[name];
-    const text = typeof value === 'string' ? value : (value[0] ?? '');
-    if (param === undefined || text === '') continue;
-    given[name] = param.type.kind === 'flag' ? true : text.replace(/\s*\n\s*/g, ' ');
-  }
-  return lineOf(command, given);
+/** Fields as submitted, by their id. A list gives its chosen values. */
+export function formFields(command: CommandShape, fields: ReadonlyMap<string, string | readonly string[]>): Given {
+  const given = [...fields].map(
+    ([name, value]) => [name, typeof value === 'string' ? value : (value[0] ?? '')] as const,
+  );
+  return givenIn(command, given);
 }
 
 export function askedWords(fields: ReadonlyMap<string, string | readonly string[]>): string | null {

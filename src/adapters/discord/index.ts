@@ -2,19 +2,21 @@
  * Discord as a chat of Lockstep: assembles the parts of this folder behind the contract of `app/surface`. Loaded only when a token is
  * configured. Owns what is done at start and stop, and in which order.
  */
-import { Events } from 'discord.js';
-import type { CommandShape, ChatAdapter, Surface } from '../../app/surface.ts';
+import { setMaxListeners } from 'node:events';
+import { Events, Status, type Client } from 'discord.js';
+import type { CommandShape, ChatAdapter, Surface } from '../../app/door/surface.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
+import { createBounded } from '../kit/bounded.ts';
 import { createApi, type Api, type RestOptions } from './api.ts';
-import { createBounded } from './bounded.ts';
-import { checkDiscord, type ConfiguredChannel } from './check.ts';
+import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { createConnection, type ConnectOptions } from './connect.ts';
 import { createDelivering } from './deliver.ts';
 import { failureOf } from './errors.ts';
 import { createListening, listen, type IngressDeps, type Listening } from './ingress.ts';
 import { createReplies } from './replies.ts';
 import { registrationJson } from './registration.ts';
+import { rolesNow } from './roles-now.ts';
 import { syncCommands, type Synced } from './sync.ts';
 import { clearOurs, findOurs, twinsNext, type Scope } from './twins.ts';
 import { createWhereabouts } from './whereabouts.ts';
@@ -23,6 +25,7 @@ export interface DiscordOptions {
   readonly token: string;
   /** The one server that commands are taken from and registered in; null for every server that has a configured channel. */
   readonly guildId: string | null;
+  /** Read at each use, since the configuration may be reloaded. */
   readonly channels: readonly ConfiguredChannel[];
   /** The definitions, for registration and its check. */
   readonly commands: readonly CommandShape[];
@@ -48,7 +51,15 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   const actions = createBounded<Action>(1000);
   const delivering = createDelivering({ api, replies, actions, log });
   const stopping = new AbortController();
-  const whereabouts = createWhereabouts({ api, guildId, channels: options.channels });
+  // One listener for each answer that is under way.
+  setMaxListeners(0, stopping.signal);
+  const whereabouts = createWhereabouts({
+    api,
+    guildId,
+    get channels() {
+      return options.channels;
+    },
+  });
   const connection = createConnection({
     token: options.token,
     rest,
@@ -58,16 +69,19 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     ...(options.createClient === undefined ? {} : { createClient: options.createClient }),
   });
   let listening: Listening | null = null;
+  let current: Client | null = null;
 
   return {
     platform: 'discord',
     ...delivering,
+    groupsOf: (id) => rolesNow(api, guildId, id),
     async start(surface: Surface) {
       const deps: IngressDeps = { surface, replies, actions, log, timers, stopping: stopping.signal, ...whereabouts };
       const shared = createListening(deps);
       listening = shared;
       let registering: Promise<void> | null = null;
       const started = await connection.start((client) => {
+        current = client;
         whereabouts.attach(client);
         listen(client, shared);
         client.once(Events.ClientReady, () => {
@@ -86,9 +100,28 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
       // Posting goes on for whoever still has something to say: it needs no gateway.
       api.close();
     },
+    crashed(error) {
+      if (!isOfLibrary(error)) return false;
+      connection.renew();
+      return true;
+    },
+    isUp: () => current !== null && isConnected(current),
     check: () =>
       checkDiscord({ api, guildId, channels: options.channels, commands: registrationJson(options.commands) }),
   };
+}
+
+/** A client that was ready once says so for good; its connection knows better. */
+function isConnected({ ws }: Client): boolean {
+  return ws.shards.size > 0 && ws.shards.every(({ status }) => status === Status.Ready);
+}
+
+/** From a packet on its way through the library, not from a request that somebody awaits. */
+function isOfLibrary(error: unknown): boolean {
+  const stack = error instanceof Error ? (error.stack ?? '') : '';
+  return /node_modules[\\/](?:discord\.js[\\/]src[\\/]client[\\/](?:actions|websocket)|@discordjs[\\/]ws)[\\/]/.test(
+    stack,
+  );
 }
 
 /** A failure is told and stops nothing: what is registered already goes on working. */

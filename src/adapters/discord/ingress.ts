@@ -11,18 +11,21 @@ import {
   type Interaction,
   type ModalSubmitInteraction,
 } from 'discord.js';
-import type { Inbound } from '../../app/inbound.ts';
-import type { Surface } from '../../app/surface.ts';
+import type { Inbound } from '../../app/door/inbound.ts';
+import type { Surface } from '../../app/door/surface.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { ackOf, fieldsOf, givenOf, noteOf, type Answerable } from './ack.ts';
-import { createBounded, type Bounded } from './bounded.ts';
+import { createBounded, type Bounded } from '../kit/bounded.ts';
+import { cut } from '../kit/cut.ts';
+import { createUnderWay } from '../kit/under-way.ts';
+import { ackOf, fieldsOf, givenOf, type Answerable } from './ack.ts';
 import { confirmButton, readConfirmed, readStep, type Step } from './buttons.ts';
-import { CODES, codeOf } from './errors.ts';
-import { cut, escapeLine } from './escape.ts';
-import { askedWords, askForm, commandForm, formLine, readSubmitted, wantsForm } from './forms.ts';
-import { lineOf } from './lines.ts';
+import { codeOf } from './errors.ts';
+import { escapeLine } from './escape.ts';
+import { askedWords, askForm, commandForm, formFields, readSubmitted, wantsForm } from './forms.ts';
+import { noteOf } from './note.ts';
 import { addressOf, personOf, type Where } from './people.ts';
+import { CODES } from './refusals.ts';
 import type { Replies, Reply } from './replies.ts';
 import { choicesOf, suggestFields, suggestInTime } from './suggestions.ts';
 
@@ -40,7 +43,8 @@ export interface IngressDeps {
   where(channelId: string): Promise<Where>;
 }
 
-const ELSEWHERE = 'Lockstep works in the channels of its own server. Type the command there.';
+const ELSEWHERE =
+  'Lockstep works in the channels of its own server. Type the command there. Is this the one? Set DISCORD_GUILD_ID to it.';
 
 /** What is left to do once the interaction has its first answer; null when that was all. */
 type Job = () => Promise<void>;
@@ -58,18 +62,16 @@ export function listen(client: Pick<Client, 'on'>, listening: Listening): void {
 
 export function createListening(deps: IngressDeps): Listening {
   const seen = createBounded<true>(1000);
-  const underway = new Set<Promise<unknown>>();
+  const underWay = createUnderWay();
   const take = async (interaction: Interaction): Promise<void> => {
     const acknowledging = takeIn(deps, interaction);
-    underway.add(acknowledging);
+    underWay.add(acknowledging);
     try {
       const job = await acknowledging;
       // Begins at once; from here on the app knows of it.
       await job?.();
     } catch (error) {
       logFailure(deps.log, error);
-    } finally {
-      underway.delete(acknowledging);
     }
   };
   return {
@@ -79,9 +81,7 @@ export function createListening(deps: IngressDeps): Listening {
       seen.set(interaction.id, true);
       void take(interaction);
     },
-    async handedOver() {
-      await Promise.allSettled(underway);
-    },
+    handedOver: () => underWay.over(),
   };
 }
 
@@ -136,9 +136,8 @@ async function takeCommand(deps: IngressDeps, interaction: ChatInputCommandInter
     await interaction.showModal(commandForm(command, choices));
     return null;
   }
-  // A command that was registered once and is gone: the parser says so, and what is near.
-  const text = command === undefined ? name : lineOf(command, given);
-  return handOver(deps, interaction, { kind: 'line', text }, 'defer');
+  // Of a command that was registered once and is gone the parser says so, and what is near.
+  return handOver(deps, interaction, { kind: 'fields', command: name, fields: given }, 'defer');
 }
 
 async function takeClick(deps: IngressDeps, interaction: ButtonInteraction): Promise<Job | null> {
@@ -155,7 +154,8 @@ async function takeClick(deps: IngressDeps, interaction: ButtonInteraction): Pro
     await interaction.showModal(askForm(step, action?.ask ?? { title: label, label: 'Why?', required: step.required }));
     return null;
   }
-  const body = { kind: 'press', token: step.token } as const;
+  const message = interaction.message.flags.has(MessageFlags.Ephemeral) ? null : interaction.message.id;
+  const body = { kind: 'press', token: step.token, message } as const;
   return handOver(deps, interaction, body, confirmed === null ? 'silent' : 'replace');
 }
 
@@ -186,8 +186,8 @@ async function takeForm(deps: IngressDeps, interaction: ModalSubmitInteraction):
   const fields = fieldsOf(interaction);
   if (submitted.kind === 'command') {
     const command = deps.surface.commands.find((each) => each.name === submitted.name);
-    const text = command === undefined ? submitted.name : formLine(command, fields);
-    return handOver(deps, interaction, { kind: 'line', text }, 'defer');
+    const given = command === undefined ? {} : formFields(command, fields);
+    return handOver(deps, interaction, { kind: 'fields', command: submitted.name, fields: given }, 'defer');
   }
   const token = submitted.kind === 'press' ? submitted.token : interaction.customId;
   // Asked after a confirmation: the question takes the first answer, and its button goes.

@@ -1,5 +1,5 @@
 /** Who acts and where, from what an interaction carries: roles become groups, a thread becomes its channel plus the thread. Pure. */
-import type { Person } from '../../domain/person.ts';
+import type { Person } from '../../domain/policy/person.ts';
 import type { Address } from '../../ports/chat.ts';
 
 /** The roles of a member as the library has them: ids alone, or a manager with a cache. */

@@ -12,16 +12,15 @@ import {
   type RESTPostAPIApplicationCommandsJSONBody,
   type SlashCommandSubcommandBuilder,
 } from 'discord.js';
-import type { CommandShape } from '../../app/surface.ts';
-import type { Param } from '../../app/registry.ts';
-import { cut } from './escape.ts';
+import type { CommandShape } from '../../app/door/surface.ts';
+import type { Param } from '../../app/call/registry.ts';
+import { cut } from '../kit/cut.ts';
+import { LONGEST_TEXT } from '../kit/forms.ts';
 import { COMMAND } from './limits.ts';
 
 export const SLASH_NAME = 'lxd';
 export const NOTE_NAME = 'Add to LXD timeline';
 
-/** A line has at most 2000 characters; what Discord would let in above this the parser refuses. */
-const LONGEST_TEXT = 1500;
 const LONGEST_NAME = 100;
 
 export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
@@ -98,7 +97,7 @@ function addOption(
       sub.addStringOption((option) => common(option).setMaxLength(LONGEST_NAME));
       return;
     default:
-      // Clusters, runs, incidents, commands: names that the app knows.
+      // Clusters, runs, incidents, commands, words for a moment: names that the app knows.
       sub.addStringOption((option) => common(option).setMaxLength(LONGEST_NAME).setAutocomplete(true));
   }
 }

@@ -7,10 +7,12 @@ import type { Block, Message, Tone } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import type { Data } from '../../domain/data.ts';
 import type { FilePart, Rendered } from '../../ports/chat.ts';
+import { cut } from '../kit/cut.ts';
+import { signed } from '../kit/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clamp, type Part } from './clamp.ts';
-import { cut, cutEscaped, escapeLine, monoText } from './escape.ts';
+import { cutEscaped, escapeLine, monoText } from './escape.ts';
 import { FILE_BYTES, MESSAGE } from './limits.ts';
 
 export interface Payload {
@@ -29,7 +31,6 @@ const COLOUR: Readonly<Record<Tone, number>> = {
   danger: 0xd92d20,
   neutral: 0x80848e,
 };
-const SIGN: Readonly<Record<Tone, string>> = { good: '🟢', info: '🔵', warning: '🟠', danger: '🔴', neutral: '⚪' };
 /** A summary is one line; the rest of the 2000 would hide the card on a phone. */
 const SUMMARY = 400;
 /** An empty line. */
@@ -63,7 +64,7 @@ export function renderPayload({ message, data, files = [] }: Rendered): Payload 
 /** The sign is what a phone's notification has of the colour. */
 function summaryLine({ summary, tone }: Pick<Message, 'summary' | 'tone'>): string {
   const line = escapeLine(cut(summary, SUMMARY));
-  return `${SIGN[tone]} ${line.trim() === '' ? 'Lockstep' : line}`;
+  return signed(tone, line.trim() === '' ? 'Lockstep' : line);
 }
 
 interface Read {

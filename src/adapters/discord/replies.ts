@@ -1,7 +1,8 @@
 /**
- * Private answers: an interaction's token lets Lockstep speak to one person for 15 minutes. Owns the placeholder that the first answer
- * left (edited by the first private words, removed when everything was said in the open), and which interaction an answer belongs to:
- * the one whose command is being handled, else that person's latest in that place.
+ * Answers through interactions: an interaction's token lets Lockstep speak to one person, and in the channel, for 15 minutes, whatever
+ * the bot itself may do there. Owns the placeholder that the first answer left (edited by the first private words, removed when
+ * everything was said in the open), and which interaction an answer belongs to: the one whose command is being handled, else the
+ * latest that fits.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Address } from '../../ports/chat.ts';
@@ -12,7 +13,8 @@ import type { Payload } from './render.ts';
 /** What an acknowledged interaction can still do: the library's own methods, which use its token and not the bot's. */
 export interface Ack {
   editReply(payload: Payload): Promise<string>;
-  followUp(payload: Payload): Promise<string>;
+  /** `seenBy` everybody in the channel, or that person alone. */
+  followUp(payload: Payload, seenBy: 'all' | 'person'): Promise<string>;
   editMessage(id: string, payload: Payload): Promise<void>;
   deleteReply(): Promise<void>;
 }
@@ -25,6 +27,8 @@ export interface Reply {
   isLive(): boolean;
   /** Id of the private message. Rejects with what the library throws. */
   say(payload: Payload): Promise<string>;
+  /** In the channel, for everybody; before the first one the person is told `why` it comes this way. */
+  sayOpenly(payload: Payload, why: Payload): Promise<string>;
   edit(id: string, payload: Payload): Promise<void>;
   /** Something was said in the open: a placeholder has nothing to wait for. */
   published(): void;
@@ -39,6 +43,8 @@ export interface Replies {
   within<T>(reply: Reply | null, work: () => Promise<T>): Promise<T>;
   current(): Reply | null;
   find(address: Address): Reply | null;
+  /** The command that is being handled, else the latest in that place, live or not. */
+  near(address: Address): Reply | null;
 }
 
 /** Time that an answer may need to get there before the token ends. */
@@ -70,6 +76,11 @@ export function createReplies(clock: Pick<Clock, 'nowMs'>, log: Log): Replies {
       const place = address.thread ?? address.channel;
       return open.findLast((reply) => fits(reply) && reply.channel === place) ?? null;
     },
+    near({ channel, thread }) {
+      const here = context.getStore() ?? null;
+      const there = open.filter((reply) => reply.channel === (thread ?? channel));
+      return here ?? there.findLast((reply) => reply.isLive()) ?? there.at(-1) ?? null;
+    },
   };
 }
 
@@ -87,6 +98,7 @@ function createReply(
 ): Reply {
   let waiting = life.placeholder;
   let said = false;
+  let explained = false;
   const isLive = (): boolean => clock.nowMs() < life.until;
   const remove = async (): Promise<void> => {
     if (!waiting || !isLive()) return;
@@ -98,17 +110,24 @@ function createReply(
       log.debug('a placeholder could not be removed');
     }
   };
+  const say = (payload: Payload): Promise<string> => {
+    said = true;
+    if (!waiting) return ack.followUp(payload, 'person');
+    waiting = false;
+    return ack.editReply(payload);
+  };
   return {
     ...place,
     get said() {
       return said;
     },
     isLive,
-    async say(payload) {
-      said = true;
-      if (!waiting) return ack.followUp(payload);
-      waiting = false;
-      return ack.editReply(payload);
+    say,
+    async sayOpenly(payload, why) {
+      // A placeholder that still waits would take the words, and only the person would see them.
+      if (!explained || waiting) await say(why);
+      explained = true;
+      return ack.followUp(payload, 'all');
     },
     edit: (id, payload) => ack.editMessage(id, payload),
     published() {

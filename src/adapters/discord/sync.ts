@@ -1,5 +1,7 @@
 /**
- * Registration of the commands with Discord: put in bulk, and only when what stands there differs from the definitions. Owns the
+ * Registration of the commands with Discord: one by one, and only those that differ from the definitions. In bulk Discord would take
+ * away what other programs registered, and refuse it all where the application has an Activity
+ * (https://discord.com/developers/docs/interactions/application-commands#bulk-overwrite-global-application-commands). Owns the
  * comparison, which knows what Discord adds by itself and leaves out.
  */
 import type { Api } from './api.ts';
@@ -11,24 +13,22 @@ export type Synced =
 
 /** Rejects with what the library throws. `guild` null: for every server. */
 export async function syncCommands(
-  api: Pick<Api, 'commands' | 'putCommands'>,
+  api: Pick<Api, 'commands' | 'putCommand'>,
   application: string,
   guild: string | null,
   wanted: readonly CommandJson[],
 ): Promise<Synced> {
   const there = await api.commands(application, guild);
-  const names = differingCommands(there, wanted);
-  if (names.length === 0) return { kind: 'unchanged', commands: wanted.length };
-  await api.putCommands(application, guild, wanted);
-  return { kind: 'changed', names, commands: wanted.length };
+  const differing = differingCommands(there, wanted);
+  if (differing.length === 0) return { kind: 'unchanged', commands: wanted.length };
+  for (const command of differing) await api.putCommand(application, guild, command);
+  return { kind: 'changed', names: differing.map(({ name }) => name), commands: wanted.length };
 }
 
-/** Names of commands that are missing, differ, or should not be there. */
-export function differingCommands(there: readonly object[], wanted: readonly object[]): readonly string[] {
+/** Those of ours that are missing there, or say something else. */
+export function differingCommands<T extends object>(there: readonly object[], wanted: readonly T[]): readonly T[] {
   const known = new Map(there.map((command) => [keyOf(command), normalise(command)]));
-  const ours = new Map(wanted.map((command) => [keyOf(command), normalise(command)]));
-  const keys = new Set([...known.keys(), ...ours.keys()]);
-  return [...keys].filter((key) => known.get(key) !== ours.get(key)).map((key) => key.replace(/^\d+:/, ''));
+  return wanted.filter((command) => known.get(keyOf(command)) !== normalise(command));
 }
 
 /** A slash command and a message command may share a name. */

@@ -5,11 +5,13 @@
 import { visibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
+import { createBounded, type Bounded } from '../kit/bounded.ts';
+import { cut } from '../kit/cut.ts';
 import type { Api } from './api.ts';
-import { createBounded, type Bounded } from './bounded.ts';
-import { CODES, codeOf } from './errors.ts';
-import { cut, unescape } from './escape.ts';
+import { codeOf, wayRound } from './errors.ts';
+import { unescape } from './escape.ts';
 import { THREAD } from './limits.ts';
+import { CODES } from './refusals.ts';
 
 /** Where a message of ours stands. */
 export interface Spot {
@@ -31,14 +33,6 @@ interface Deps {
   readonly log: Log;
   readonly spots: Bounded<Spot>;
 }
-
-const NO_THREAD: readonly (number | null)[] = [
-  CODES.threadLocked,
-  CODES.archived,
-  CODES.tooManyThreads,
-  CODES.missingPermissions,
-  CODES.missingAccess,
-];
 
 export function createThreads({ api, log, spots }: Deps): Threads {
   const known = createBounded<true>(2000);
@@ -103,9 +97,9 @@ export function createThreads({ api, log, spots }: Deps): Threads {
       try {
         return await inThread(address, root, summary, send);
       } catch (error) {
-        const code = codeOf(error);
-        if (!NO_THREAD.includes(code)) throw error;
-        log.warn('a thread can not be used; the answer goes to the channel', { thread: root, code });
+        // Deleted, locked, one too many; or the bot may write in the channel and not in threads.
+        if (wayRound(error) !== 'channel' && wayRound(error) !== 'answer') throw error;
+        log.warn('a thread can not be used; the answer goes to the channel', { thread: root, code: codeOf(error) });
         return send(address.channel, root);
       }
     },

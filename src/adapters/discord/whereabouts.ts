@@ -4,7 +4,7 @@
  */
 import type { Client } from 'discord.js';
 import type { Api } from './api.ts';
-import type { ConfiguredChannel } from './check.ts';
+import type { ConfiguredChannel } from './doctor.ts';
 import type { Where } from './people.ts';
 
 interface Deps {
@@ -23,7 +23,8 @@ export interface Whereabouts {
 /** https://discord.com/developers/docs/resources/channel#channel-object-channel-types: threads of announcements, public, private. */
 const THREAD_TYPES: readonly number[] = [10, 11, 12];
 
-export function createWhereabouts({ api, guildId, channels }: Deps): Whereabouts {
+export function createWhereabouts(deps: Deps): Whereabouts {
+  const { api, guildId } = deps;
   let cache: Pick<Client, 'channels'> | null = null;
   return {
     attach(client) {
@@ -31,11 +32,11 @@ export function createWhereabouts({ api, guildId, channels }: Deps): Whereabouts
     },
     acceptsGuild(id) {
       if (guildId !== null) return id === guildId;
-      const homes = channels.map(({ channel }) => {
+      const homes = deps.channels.map(({ channel }) => {
         const known = cache?.channels.cache.get(channel);
         return known !== undefined && 'guildId' in known ? known.guildId : null;
       });
-      return homes.length === 0 || homes.includes(id);
+      return homes.includes(id);
     },
     async where(id) {
       const known = cache?.channels.cache.get(id);

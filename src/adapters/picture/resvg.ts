@@ -3,7 +3,7 @@
  * picture looks the same everywhere. Loaded at the first picture: a process that draws none pays nothing.
  */
 import { createRequire } from 'node:module';
-import { err, ok } from '../../domain/result.ts';
+import { err, ok } from '../../domain/base/result.ts';
 import type { Picture } from '../../ports/picture.ts';
 
 const require = createRequire(import.meta.url);

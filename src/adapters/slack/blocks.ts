@@ -4,11 +4,12 @@
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { shortTime } from '../../chat/words.ts';
-import { assertNever } from '../../domain/assert-never.ts';
+import { shortTime } from '../../words/cards.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { cut } from '../kit/cut.ts';
 import type { Part } from './clamp.ts';
-import { boldText, cut, escapeText, fenceLines, guardLine, linkTarget, monoText } from './escape.ts';
-import { MESSAGE, TABLE_COLUMNS } from './limits.ts';
+import { boldText, escapeText, fenceLines, guardLine, linkTarget, monoText } from './escape.ts';
+import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
 
 const PERSON = /^slack:([UW][A-Z0-9]{1,20})$/;
@@ -16,8 +17,6 @@ const GROUP = /^slack:group:(S[A-Z0-9]{1,20})$/;
 const LONGEST_TITLE = 200;
 /** A folded block of more lines is one line of small print: its beginning alone says nothing. */
 const FOLD_ABOVE = 6;
-/** Values up to this length stand in two columns. */
-const SHORT_VALUE = 40;
 
 export interface BlockParts {
   readonly parts: readonly Part[];
@@ -66,7 +65,8 @@ function inlinePart(part: Inline): string {
     case 'mono':
       return monoText(part.text);
     case 'time':
-      return timeText(part.at);
+      // One clock on a card: Slack's own dates are in each reader's zone, beside logs in UTC.
+      return shortTime(part.at);
     case 'user': {
       const id = PERSON.exec(part.principal)?.[1];
       if (id !== undefined) return `<@${id}>`;
@@ -84,27 +84,10 @@ function inlinePart(part: Inline): string {
   }
 }
 
-/** Shown in the reader's own zone; UTC where a client can't (https://docs.slack.dev/messaging/formatting-message-text#date-formatting). */
-function timeText(at: number): string {
-  return `<!date^${Math.floor(at / 1000)}^{date_num} {time_secs}|${shortTime(at)}>`;
-}
-
-type Fields = Extract<Block, { kind: 'fields' }>['fields'];
-
-function renderFields(fields: Fields): BlockParts {
-  const lines = fields.map(({ label, value }) => ({ label: boldText(label), value: inlineLine(value) }));
-  const areShort =
-    fields.length > 1 &&
-    fields.length <= MESSAGE.sectionFields &&
-    lines.every(({ label, value }) => label.length <= SHORT_VALUE && value.length <= SHORT_VALUE);
-  const texts = lines
-    .map(({ label, value }) => `${label}${areShort ? '\n' : '  '}${value}`.trim())
-    .filter((text) => text !== '');
-  if (texts.length === 0) return { parts: [], folded: [] };
-  return {
-    parts: [areShort ? { kind: 'fields', fields: texts } : { kind: 'text', text: texts.join('\n') }],
-    folded: [],
-  };
+/** A line each: two columns are two lines on a phone. */
+function renderFields(fields: Extract<Block, { kind: 'fields' }>['fields']): BlockParts {
+  const lines = fields.map(({ label, value }) => `${boldText(label)}  ${inlineLine(value)}`.trim());
+  return shown('text', lines.filter((line) => line !== '').join('\n'));
 }
 
 /** Too wide for columns it is a list: a phone breaks the lines of a fence wherever they end. */

@@ -3,24 +3,28 @@
  * as Lockstep runs. The SDK's own reconnecting is off: it waits 5 s after every recycled socket, and a refused token while it
  * reconnects is a rejection that nobody can catch and that would end the process.
  */
-import { App, HTTPReceiver, SocketModeReceiver, webApi, type Logger } from '@slack/bolt';
-import type { Started } from '../../app/surface.ts';
-import type { Log, Timers } from '../../ports/system.ts';
+import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
+import type { Started } from '../../app/door/surface.ts';
+import type { Clock, Log, Timers } from '../../ports/system.ts';
+import type { Failure } from '../kit/refusals.ts';
 import { clientOptions, type SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { stringOf } from './json.ts';
 import { EVENTS_PATH } from './registration.ts';
+import { createSocketLink, SocketRefused, type Link } from './socket.ts';
 
 /** How Slack reaches us. */
 export type Receive =
   | { readonly kind: 'socket'; readonly appToken: string }
-  | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number };
+  /** `host`: the address to listen on; that of this machine alone without one. */
+  | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number; readonly host?: string };
 
 export interface ConnectOptions {
   readonly botToken: string;
   readonly receive: Receive;
   readonly apiUrl: string | null;
   readonly api: SlackApi;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly log: Log;
   readonly logger: Logger;
@@ -32,10 +36,18 @@ export interface Connection {
   readonly app: App;
   /** The bot's own user id; null until Slack said it. */
   readonly botUser: () => string | null;
+  /** Ids of the workspace and of its organisation; empty until Slack said them. */
+  readonly homes: () => readonly string[];
   readonly isUp: () => boolean;
+  /** Why it is not there, in words; null while it is, and before it was tried. */
+  readonly trouble: () => string | null;
+  /** Other programs that take commands of the same app. */
+  readonly others: () => number;
   /** Asks Slack for the address of a socket; null in HTTP mode. */
   readonly openSocket: (() => Promise<unknown>) | null;
   start(): Promise<Started>;
+  /** What is there is given up, and another connection made. */
+  renew(): void;
   stop(): Promise<void>;
 }
 
@@ -43,25 +55,19 @@ interface Self {
   readonly user: string;
   readonly bot: string | null;
   readonly as: string;
+  readonly homes: readonly string[];
 }
 
-/** One way to receive: resolves `up` once connected, then `down` when the connection has ended. */
-interface Link {
-  open(): Promise<unknown>;
-  /** Resolves when the open connection ends. */
-  ended(): Promise<void>;
-  close(): Promise<void>;
-}
-
-const OPEN_LIMIT_MS = 20_000;
+/** A connection that ends before was as good as none. */
+const STEADY_MS = 10_000;
 const CLOSE_LIMIT_MS = 2_000;
 const FIRST_PAUSE_MS = 250;
 const MOST_PAUSE_MS = 30_000;
 
 export function createConnection(options: ConnectOptions): Connection {
-  const { botToken, timers, log, api } = options;
+  const { botToken, clock, timers, log, api } = options;
   const stopping = new AbortController();
-  const { receiver, link, openSocket } = receiverOf(options);
+  const { receiver, link, openSocket, others, where } = receiverOf(options, () => app);
   let self: Self | null = null;
   let isUp = false;
   let loop: Promise<void> | null = null;
@@ -70,7 +76,7 @@ export function createConnection(options: ConnectOptions): Connection {
   const first = new Promise<Started>((resolve) => {
     announce = resolve;
   });
-  const app = new App({
+  const app: App = new App({
     receiver,
     logger: options.logger,
     clientOptions: clientOptions(options),
@@ -90,37 +96,52 @@ export function createConnection(options: ConnectOptions): Connection {
 
   async function connectOnce(): Promise<void> {
     self ??= selfOf(await api.call('auth.test', {}));
-    await openWithin(link, timers);
+    await link.open();
     isUp = true;
     log.info('connected to Slack', { as: self.as });
-    announce({ kind: 'ready', as: self.as });
+    announce({ kind: 'ready', as: `${self.as}${where}` });
+  }
+
+  /** Null when it held for a while; else why it did not. */
+  async function hold(): Promise<string | null> {
+    const since = clock.monotonicMs();
+    const refused = await endOf(link.ended(), stopping.signal);
+    if (refused !== null) return refused;
+    return clock.monotonicMs() - since < STEADY_MS ? 'Slack ended the connection at once.' : null;
   }
 
   async function keepConnected(): Promise<void> {
     let failures = 0;
+    const pause = async (why: string, asked: number): Promise<void> => {
+      reason = why;
+      failures += 1;
+      isUp = false;
+      log.warn('Slack is not connected', { reason, attempt: failures });
+      await timers.sleep(pauseOf(failures, asked), stopping.signal);
+    };
     while (!stopping.signal.aborted) {
       try {
         await connectOnce();
-        failures = 0;
-        await endOf(link.ended(), stopping.signal);
-        isUp = false;
-        // Slack recycles sockets; one that falls at once is not asked for in a hurry.
-        await timers.sleep(FIRST_PAUSE_MS, stopping.signal);
+        const why = await hold();
+        if (stopping.signal.aborted) break;
+        // Slack replaces sockets every few hours: the next one is opened while the last one still hears.
+        if (why === null) failures = 0;
+        else await pause(why, MOST_PAUSE_MS);
       } catch (error) {
         const failure = failureOf(error);
-        reason = portReason(error) ?? failure.reason;
-        failures += 1;
-        log.warn('Slack is not connected', { reason, attempt: failures });
-        await timers.sleep(pauseOf(failures, failure.kind === 'retry' ? failure.afterMs : 0), stopping.signal);
+        await pause(wordsOf(error) ?? failure.reason, askedPause(failure));
       }
-      isUp = false;
     }
+    isUp = false;
   }
 
   return {
     app,
     botUser: () => self?.user ?? null,
+    homes: () => self?.homes ?? [],
     isUp: () => isUp,
+    trouble: () => (isUp || loop === null ? null : reason),
+    others,
     openSocket,
     async start() {
       if (stopping.signal.aborted) return { kind: 'not-yet', reason: 'Lockstep is stopping.' };
@@ -130,6 +151,9 @@ export function createConnection(options: ConnectOptions): Connection {
       const started = await Promise.race([first, late.then((): Started => ({ kind: 'not-yet', reason }))]);
       given.abort();
       return started;
+    },
+    renew() {
+      link.close().catch((error: unknown) => log.debug('closing Slack', { reason: String(error) }));
     },
     async stop() {
       stopping.abort();
@@ -143,74 +167,60 @@ export function createConnection(options: ConnectOptions): Connection {
   };
 }
 
-async function openWithin(link: Link, timers: Timers): Promise<void> {
-  const enough = new AbortController();
-  const opening = link.open().then(() => 'open' as const);
-  try {
-    const outcome = await Promise.race([opening, timers.sleep(OPEN_LIMIT_MS, enough.signal)]);
-    if (outcome === 'open') return;
-  } finally {
-    enough.abort();
-  }
-  // Settled or not, nobody waits for it any more.
-  opening.catch(() => undefined);
-  await Promise.race([link.close().catch(() => undefined), timers.sleep(CLOSE_LIMIT_MS)]);
-  throw new Error(`no connection within ${OPEN_LIMIT_MS / 1000} s`);
-}
-
-function portReason(error: unknown): string | null {
+/** What neither Slack's answers nor the network say. */
+function wordsOf(error: unknown): string | null {
+  if (error instanceof SocketRefused) return error.message;
   const code = stringOf(error, 'code');
   if (code === 'EADDRINUSE') return 'SLACK_PORT is taken by another program: end it, or name another port.';
   if (code === 'EACCES') return 'This user may not listen on SLACK_PORT: take one above 1023.';
+  if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') return 'SLACK_HOST is no address of this machine.';
   return null;
 }
 
 interface Receiving {
-  readonly receiver: SocketModeReceiver | HTTPReceiver;
+  readonly receiver: Receiver;
   readonly link: Link;
+  readonly others: () => number;
   readonly openSocket: (() => Promise<unknown>) | null;
+  /** For whoever starts it: where it listens, when it does. */
+  readonly where: string;
 }
 
-function receiverOf(options: ConnectOptions): Receiving {
+function receiverOf(options: ConnectOptions, app: () => App): Receiving {
   return options.receive.kind === 'socket'
-    ? socketOf(options.receive.appToken, options)
+    ? socketOf(options.receive.appToken, options, app)
     : httpOf(options.receive, options);
 }
 
-function socketOf(appToken: string, options: ConnectOptions): Receiving {
-  const { logger } = options;
-  const installerOptions = { clientOptions: clientOptions(options) };
-  const receiver = new SocketModeReceiver({ appToken, logger, installerOptions, autoReconnectEnabled: false });
-  const { client } = receiver;
-  let end: () => void = () => undefined;
-  let ended = Promise.resolve();
-  client.on('connected', () => {
-    ended = new Promise((resolve) => {
-      end = resolve;
-    });
-  });
-  client.on('disconnected', () => end());
+function socketOf(appToken: string, options: ConnectOptions, app: () => App): Receiving {
+  const link = createSocketLink({ ...options, appToken, clientOptions: clientOptions(options) }, app);
   const appClient = new webApi.WebClient(appToken, clientOptions(options));
   return {
-    receiver,
+    // Each socket has a receiver of the SDK's own.
+    receiver: { init: () => undefined, start: () => link.open(), stop: () => link.close() },
+    link,
+    others: () => link.others(),
     openSocket: () => appClient.apiCall('apps.connections.open', {}),
-    link: { open: () => client.start(), ended: () => ended, close: () => client.disconnect() },
+    where: '',
   };
 }
 
-function httpOf({ signingSecret, port }: Extract<Receive, { kind: 'http' }>, { logger }: ConnectOptions): Receiving {
+function httpOf(receive: Extract<Receive, { kind: 'http' }>, { logger }: ConnectOptions): Receiving {
+  const { signingSecret, port, host = '127.0.0.1' } = receive;
   const receiver = new HTTPReceiver({ signingSecret, logger, endpoints: EVENTS_PATH });
-  let ended = Promise.resolve();
+  let ended: Promise<null> = Promise.resolve(null);
   let isOpen = false;
   return {
     receiver,
     openSocket: null,
+    others: () => 0,
+    where: `, listening on ${host} port ${port} (SLACK_HOST, SLACK_PORT)`,
     link: {
       async open() {
-        const server = await receiver.start(port);
+        const server = await receiver.start({ port, host });
         isOpen = true;
         ended = new Promise((resolve) => {
-          server.once('close', () => resolve());
+          server.once('close', () => resolve(null));
         });
       },
       ended: () => ended,
@@ -226,7 +236,15 @@ function httpOf({ signingSecret, port }: Extract<Receive, { kind: 'http' }>, { l
 function selfOf(answer: unknown): Self {
   const user = stringOf(answer, 'user_id') ?? '';
   const team = stringOf(answer, 'team') ?? 'Slack';
-  return { user, bot: stringOf(answer, 'bot_id'), as: `@${stringOf(answer, 'user') ?? user} in ${team}` };
+  const homes = [stringOf(answer, 'team_id'), stringOf(answer, 'enterprise_id')].filter((id) => id !== null);
+  return { user, bot: stringOf(answer, 'bot_id'), as: `@${stringOf(answer, 'user') ?? user} in ${team}`, homes };
+}
+
+/** Somebody has to put a new token in, or to turn something on: that takes a while. */
+const BLOCKED_PAUSE_MS = 60_000;
+
+function askedPause(failure: Failure): number {
+  return failure.kind === 'retry' ? failure.afterMs : BLOCKED_PAUSE_MS;
 }
 
 /** 0.25 s, 0.5 s, … 30 s; longer only when Slack asks for it. */
@@ -236,14 +254,15 @@ function pauseOf(failures: number, asked: number): number {
 }
 
 /** Of the connection or of Lockstep. Leaves no listener behind: Slack recycles sockets for as long as Lockstep runs. */
-function endOf(connection: Promise<void>, stopping: AbortSignal): Promise<void> {
+function endOf(connection: Promise<string | null>, stopping: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {
-    const end = (): void => {
-      stopping.removeEventListener('abort', end);
-      resolve();
+    const end = (why: string | null): void => {
+      stopping.removeEventListener('abort', stop);
+      resolve(why);
     };
-    stopping.addEventListener('abort', end, { once: true });
-    if (stopping.aborted) end();
+    const stop = (): void => end(null);
+    stopping.addEventListener('abort', stop, { once: true });
+    if (stopping.aborted) stop();
     else void connection.then(end);
   });
 }

@@ -30,7 +30,7 @@ export function directNote(files: readonly FilePart[], user: string, why: NoThre
   if (files.length === 0) return [];
   const person = why === 'private' || !USER.test(user) ? '' : ` to <@${user}>`;
   const verb = files.length === 1 ? 'comes' : 'come';
-  return [cutEscaped(`${namesOf(files)} ${verb} as a direct message${person}, ${WHY[why]}.`, MOST_NOTE)];
+  return [cutEscaped(`${fileNames(files)} ${verb} as a direct message${person}, ${WHY[why]}.`, MOST_NOTE)];
 }
 
 /** A picture that is not in the thread is not said to be. */
@@ -46,7 +46,7 @@ export async function sendDirectly(
 ): Promise<Rendered | null> {
   const { files } = given;
   if (files.length === 0) return null;
-  const words = cutEscaped(`What you asked for: ${namesOf(files)}`, MOST_NOTE);
+  const words = cutEscaped(`What you asked for: ${fileNames(files)}`, MOST_NOTE);
   try {
     const answer = await api.call('chat.postMessage', {
       channel: user,
@@ -75,6 +75,6 @@ function notGiven(
   return { message: message(`Could not send ${names} directly.`, 'warning', blocks), data: null };
 }
 
-function namesOf(files: readonly FilePart[]): string {
+function fileNames(files: readonly FilePart[]): string {
   return files.map(({ name }) => monoText(name)).join(', ');
 }

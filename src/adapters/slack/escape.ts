@@ -5,6 +5,7 @@
  * shown by characters that look the same. Inside code nothing but the backtick has to give way.
  */
 import { visibleLine, visibleLines } from '../../chat/visible.ts';
+import { cut } from '../kit/cut.ts';
 
 /** Mark → the character that is shown in its place. */
 export const LOOK_ALIKE = { '*': '∗', '~': '∼', '`': 'ˋ', _: 'ˍ', ':': '∶', '>': '›' } as const;
@@ -62,25 +63,10 @@ export function fenceLines(text: string): readonly string[] {
   );
 }
 
-export function fence(lines: readonly string[]): string {
-  return `\`\`\`\n${lines.join('\n')}\n\`\`\``;
-}
-
-export const FENCE_COST = fence([]).length;
-
 /** Of a URL, only what can stand in `<…|…>`; null for what is no web address. */
 export function linkTarget(url: string): string | null {
   if (!/^https?:\/\/[^\s<>|"`]+$/i.test(url) || !URL.canParse(url)) return null;
   return url.length > 2000 ? null : url.replaceAll('&', '&amp;');
-}
-
-/** Shortens, never through the middle of a character. */
-export function cut(text: string, most: number): string {
-  if (text.length <= most) return text;
-  return `${text
-    .slice(0, Math.max(0, most - 1))
-    .toWellFormed()
-    .replace(/\ufffd$/, '')}…`;
 }
 
 /** Shortens `mrkdwn` made by this module: no entity, link or span is left open. */
@@ -100,10 +86,17 @@ function escapeControl(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-/** What a person typed, as Slack hands it over: entities, mentions and links become the characters that were meant. */
+/**
+ * What a person typed, as Slack hands it over: entities, mentions and links become the characters that were meant. Words with an
+ * address behind them keep it.
+ */
 export function unescapeInput(text: string): string {
   return text
-    .replace(/<([^<>|]*)\|([^<>]*)>/g, (_, target: string, label: string) => (label === '' ? target : label))
+    .replace(/<([^<>|]*)\|([^<>]*)>/g, (_, target: string, label: string) => {
+      if (label === '') return target;
+      const isLink = /^https?:/.test(target) && target.replace(/^https?:\/\//, '') !== label && target !== label;
+      return isLink ? `${label} (${target})` : label;
+    })
     .replace(/<((?:https?:|mailto:)[^<>]*)>/g, '$1')
     .replaceAll('&lt;', '<')
     .replaceAll('&gt;', '>')

@@ -1,20 +1,20 @@
 /**
- * Modals ⇄ command lines: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
+ * Modals ⇄ commands: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
  * forms and what they carry along. Pure; the choices of a list come in as values.
  */
-import type { Param } from '../../app/registry.ts';
-import type { Choice, CommandShape } from '../../app/surface.ts';
+import type { Fields as Given } from '../../app/line/parse-fields.ts';
+import type { Param } from '../../app/call/registry.ts';
+import type { Choice, CommandShape } from '../../app/door/surface.ts';
 import type { Ask } from '../../chat/message.ts';
+import { givenIn, hasForm, LONGEST_TEXT, offered } from '../kit/forms.ts';
 import { plain, wordsOr } from './buttons.ts';
 import { plainText } from './escape.ts';
 import { isRecord, recordOf, stringOf, type Json } from './json.ts';
 import { MODAL } from './limits.ts';
-import { lineOf, type Given } from './lines.ts';
 
 export const FORM = 'lockstep-form';
 export const ASK = 'lockstep-ask';
 const WORDS = 'words';
-const LONGEST_TEXT = 1500;
 
 /** Where the answer goes; travels in the modal. */
 export interface Origin {
@@ -24,7 +24,7 @@ export interface Origin {
 
 /** A command asks by its form when nothing at all was typed behind it. */
 export function findForm(commands: readonly CommandShape[], line: string): CommandShape | undefined {
-  return commands.find(({ name, form }) => name === line.trim().toLowerCase() && form !== undefined && form.length > 0);
+  return commands.find((command) => command.name === line.trim().toLowerCase() && hasForm(command));
 }
 
 /** `choices` by the parameter's name; a parameter without any is typed. */
@@ -71,7 +71,7 @@ function inputOf(name: string, param: Param, choices: readonly Choice[]): Json {
 }
 
 function elementOf(name: string, param: Param, choices: readonly Choice[]): Json {
-  const options = optionsOf(param, choices);
+  const options = offered(param, choices, MODAL.optionValue).slice(0, MODAL.options).map(optionOf);
   if (options.length > 0) {
     return { type: 'static_select', action_id: name, placeholder: plain('Choose…'), options };
   }
@@ -83,20 +83,12 @@ function elementOf(name: string, param: Param, choices: readonly Choice[]): Json
   };
 }
 
-function optionsOf(param: Param, choices: readonly Choice[]): readonly Json[] {
-  if (param.type.kind === 'flag') return [optionOf({ label: 'yes', value: 'yes' })];
-  const all = param.type.kind === 'enum' ? param.type.values.map((value) => ({ label: value, value })) : choices;
-  const usable = all.filter(({ value }) => value !== '' && value.length <= MODAL.optionValue);
-  const once = usable.filter(({ value }, at) => usable.findIndex((other) => other.value === value) === at);
-  return once.slice(0, MODAL.options).map(optionOf);
-}
-
 function optionOf({ label, value }: Choice): Json {
   return { text: plain(wordsOr(plainText(label, MODAL.optionText), value.slice(0, MODAL.optionText))), value };
 }
 
 export type Submitted =
-  | { readonly kind: 'line'; readonly origin: Origin; readonly line: string }
+  | { readonly kind: 'fields'; readonly origin: Origin; readonly command: string; readonly fields: Given }
   | { readonly kind: 'press'; readonly origin: Origin; readonly token: string; readonly words: string | null };
 
 /** Null for a form that is none of ours, or of a command that is no more. */
@@ -112,16 +104,8 @@ export function readSubmitted(view: Json, commands: readonly CommandShape[]): Su
   }
   const command = commands.find(({ name }) => name === carried['command']);
   if (view['callback_id'] !== FORM || command === undefined) return null;
-  return { kind: 'line', origin, line: lineOf(command, givenOf(values, command)) };
-}
-
-function givenOf(values: Json, command: CommandShape): Given {
-  const given: Record<string, string | boolean> = {};
-  for (const name of command.form ?? []) {
-    const value = valueOf(values, name);
-    if (value !== null) given[name] = command.params[name]?.type.kind === 'flag' ? true : value;
-  }
-  return given;
+  const fields = (command.form ?? []).map((name) => [name, valueOf(values, name) ?? ''] as const);
+  return { kind: 'fields', origin, command: command.name, fields: givenIn(command, fields) };
 }
 
 function valueOf(values: Json, name: string): string | null {

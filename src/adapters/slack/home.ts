@@ -1,16 +1,17 @@
 /** The person's own page: the clusters' state and the approvals that wait, published when it is opened. Never rejects. */
-import type { Surface } from '../../app/surface.ts';
-import type { Person } from '../../domain/person.ts';
+import type { Surface } from '../../app/door/surface.ts';
+import type { Person } from '../../domain/policy/person.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import type { Json } from './json.ts';
 import { HOME } from './limits.ts';
 import { renderMessage } from './render.ts';
+import { withMentions } from './typable.ts';
 import type { Message } from '../../chat/message.ts';
 
 function homeView(message: Message): Json {
-  return { type: 'home', blocks: renderMessage(message).blocks.slice(0, HOME.blocks) };
+  return { type: 'home', blocks: renderMessage(withMentions(message), null, HOME.together, HOME.blocks).blocks };
 }
 
 export async function publishHome(

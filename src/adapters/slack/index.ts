@@ -1,21 +1,24 @@
 /**
  * Slack as a chat platform: puts the parts together. Loaded only when Slack is configured, since the SDK alone takes 90 MB.
  */
-import type { ChatAdapter } from '../../app/surface.ts';
-import type { ClusterConfig } from '../../domain/cluster.ts';
+import { setMaxListeners } from 'node:events';
+import type { ChatAdapter } from '../../app/door/surface.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { createApi } from './api.ts';
-import { checkSlack } from './check.ts';
+import { checkSlack } from './doctor.ts';
 import { createConnection, type Receive } from './connect.ts';
 import { createDeliver } from './deliver.ts';
 import { listen, type Listener } from './listen.ts';
 import { createLogger } from './logger.ts';
 import { createPeople, groupsNamed } from './people.ts';
 import { createReplies } from './replies.ts';
+import { createThreads } from './threads.ts';
 
 export interface SlackChatOptions {
   readonly botToken: string;
   readonly receive: Receive;
+  /** Read at each use: a reload changes its content. */
   readonly clusters: readonly ClusterConfig[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -33,46 +36,63 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
   const log = options.log.child({ platform: 'slack' });
   const logger = createLogger(log);
   const apiUrl = options.apiUrl ?? null;
-  const api = createApi({ botToken, logger, apiUrl });
+  const api = createApi({ botToken, logger, apiUrl, clock });
   const replies = createReplies(() => clock.monotonicMs());
-  const groups = groupsNamed(clusters.flatMap(principalsOf));
-  const people = createPeople({ api, clock, log, groups });
+  const threads = createThreads();
+  const groupsNow = (): readonly string[] => groupsNamed(clusters.flatMap(principalsOf));
+  const people = createPeople({
+    api,
+    clock,
+    log,
+    get groups() {
+      return groupsNow();
+    },
+    homes: () => connection.homes(),
+  });
   const readinessMs = options.readinessMs ?? READINESS_MS;
-  const connection = createConnection({ botToken, receive, apiUrl, api, timers, log, logger, readinessMs });
-  const deliver = createDeliver({ api, replies, log });
+  const connection = createConnection({ botToken, receive, apiUrl, api, clock, timers, log, logger, readinessMs });
+  const deliver = createDeliver({ api, replies, threads, log });
   const detached = new AbortController();
+  // One listener for each answer that is under way.
+  setMaxListeners(0, detached.signal);
   let listener: Listener | null = null;
   return {
     platform: 'slack',
-    post: deliver.post,
-    edit: deliver.edit,
-    start(surface) {
+    ...deliver,
+    async groupsOf(id) {
+      await people.warm();
+      return people.known({ id, name: null, team: null }).groups;
+    },
+    async start(surface) {
       listener ??= listen({
         app: connection.app,
         api,
         people,
         replies,
+        threads,
         log,
         surface,
         botUser: connection.botUser,
         detached: detached.signal,
         isStopped: () => detached.signal.aborted,
       });
-      return connection.start();
+      const started = await connection.start();
+      if (started.kind === 'ready') void people.warm();
+      return started;
     },
     async stop() {
       detached.abort();
       await connection.stop();
       await listener?.handedOver();
     },
-    check: () =>
-      checkSlack({
-        api,
-        clusters,
-        openSocket: connection.openSocket,
-        isListening: connection.isUp,
-        hasGroups: groups.length > 0,
-      }),
+    crashed(error) {
+      const stack = error instanceof Error ? (error.stack ?? '') : '';
+      if (!/node_modules[\\/]@slack[\\/](?:bolt|socket-mode)[\\/]/.test(stack)) return false;
+      connection.renew();
+      return true;
+    },
+    isUp: connection.isUp,
+    check: () => checkSlack({ api, clusters, connection, groups: groupsNow() }),
   };
 }
 

@@ -5,13 +5,17 @@
 import { unescapeInput } from './escape.ts';
 import { readButton, type PressedButton } from './buttons.ts';
 import { recordOf, stringOf, type Json } from './json.ts';
+import { wordsOfMessage } from './note.ts';
+import type { SlackUser } from './people.ts';
 
 interface Happened {
   readonly deliveryId: string;
-  readonly user: { readonly id: string; readonly name: string | null };
+  readonly user: SlackUser;
   readonly channel: string;
   /** `ts` of the thread's root message, or null for the channel itself. */
   readonly thread: string | null;
+  /** It came from within that thread; else an answer begins it. */
+  readonly isInThread: boolean;
 }
 
 /** What can open a form and be answered where the bot is not a member. */
@@ -32,9 +36,10 @@ export function readCommand(body: unknown): Typed | null {
   if (id === null || channel === null || triggerId === null) return null;
   return {
     deliveryId: `slack:command:${triggerId}`,
-    user: { id, name: stringOf(body, 'user_name') },
+    user: { id, name: stringOf(body, 'user_name'), team: stringOf(body, 'team_id') },
     channel,
     thread: null,
+    isInThread: false,
     triggerId,
     responseUrl: stringOf(body, 'response_url'),
     line: orHelp(unescapeInput(stringOf(body, 'text') ?? '')),
@@ -57,9 +62,10 @@ export function readMention(body: unknown, botUser: string | null): Mentioned | 
   return {
     // Slack gives an event that it sends again the same event_id.
     deliveryId: `slack:event:${eventId}`,
-    user: { id, name: null },
+    user: { id, name: null, team: stringOf(event, 'user_team') ?? stringOf(event, 'team') },
     channel,
     thread: stringOf(event, 'thread_ts') ?? ts,
+    isInThread: stringOf(event, 'thread_ts') !== null,
     line: orHelp(unescapeInput(withoutMention(stringOf(event, 'text') ?? '', botUser))),
   };
 }
@@ -75,6 +81,8 @@ function orHelp(line: string): string {
 
 export interface Clicked extends Interactive {
   readonly button: PressedButton;
+  /** `ts` of the message that has it; null for one that only this person sees, which has no thread. */
+  readonly messageTs: string | null;
   /** On the person's own page, not in a conversation. */
   readonly isHome: boolean;
 }
@@ -92,17 +100,24 @@ export function readClick(body: unknown): Clicked | null {
   if (button === null) return null;
   const container = recordOf(body, 'container');
   const channel = stringOf(recordOf(body, 'channel'), 'id') ?? stringOf(container, 'channel_id');
+  const thread = threadOf(recordOf(body, 'message'), container);
   return {
     deliveryId: `slack:action:${triggerId}`,
-    user: { id, name: stringOf(user, 'username') ?? stringOf(user, 'name') },
+    user: userOf(user, id),
     // A click on the person's own page is answered in the conversation with the app.
     channel: channel ?? id,
-    thread: threadOf(recordOf(body, 'message'), container),
+    thread,
+    isInThread: thread !== null,
     triggerId,
     responseUrl: stringOf(body, 'response_url'),
     button,
+    messageTs: container['is_ephemeral'] === true ? null : stringOf(container, 'message_ts'),
     isHome: channel === null,
   };
+}
+
+function userOf(user: Json, id: string): SlackUser {
+  return { id, name: stringOf(user, 'username') ?? stringOf(user, 'name'), team: stringOf(user, 'team_id') };
 }
 
 /** The root of a thread names itself as its thread: that is the channel. */
@@ -114,6 +129,7 @@ function threadOf(message: Json, container: Json): string | null {
 
 export interface Noted extends Interactive {
   readonly text: string;
+  /** A name, or the id of a person, whose name Slack does not send. */
   readonly author: string;
   readonly messageTs: string;
   readonly writtenAt: number;
@@ -130,13 +146,19 @@ export function readShortcut(body: unknown): Noted | null {
   if (id === null || channel === null || triggerId === null || ts === null) return null;
   return {
     deliveryId: `slack:shortcut:${triggerId}`,
-    user: { id, name: stringOf(user, 'username') ?? stringOf(user, 'name') },
+    user: userOf(user, id),
     channel,
     thread: stringOf(message, 'thread_ts') ?? ts,
+    isInThread: stringOf(message, 'thread_ts') !== null,
     triggerId,
     responseUrl: stringOf(body, 'response_url'),
-    text: unescapeInput(stringOf(message, 'text') ?? ''),
-    author: stringOf(message, 'username') ?? stringOf(message, 'user') ?? stringOf(message, 'bot_id') ?? 'unknown',
+    text: wordsOfMessage(message),
+    author:
+      stringOf(message, 'username') ??
+      stringOf(recordOf(message, 'bot_profile'), 'name') ??
+      stringOf(message, 'user') ??
+      stringOf(message, 'bot_id') ??
+      'unknown',
     messageTs: ts,
     writtenAt: timeOf(ts),
   };
@@ -150,7 +172,7 @@ function timeOf(ts: string): number {
 
 export interface Sent {
   readonly deliveryId: string;
-  readonly user: { readonly id: string; readonly name: string | null };
+  readonly user: SlackUser;
   readonly view: Json;
 }
 
@@ -164,7 +186,7 @@ export function readSubmission(body: unknown): Sent | null {
   return {
     // One form is sent once: its id stands for it, however often it is delivered.
     deliveryId: `slack:view:${viewId}`,
-    user: { id, name: stringOf(user, 'username') ?? stringOf(user, 'name') },
+    user: userOf(user, id),
     view,
   };
 }

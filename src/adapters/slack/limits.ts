@@ -9,8 +9,6 @@ export const MESSAGE = {
   blocks: 50,
   header: 150,
   sectionText: 3000,
-  sectionFields: 10,
-  sectionField: 2000,
   contextText: 2000,
   /** Blocks as JSON; `msg_blocks_too_long` was seen near 13,200 characters. */
   together: 12_800,
@@ -43,8 +41,8 @@ export const MODAL = {
   optionValue: 150,
 } as const;
 
-/** https://docs.slack.dev/reference/views/home-tab-views */
-export const HOME = { blocks: 100 } as const;
+/** https://docs.slack.dev/reference/views/home-tab-views; `together`: of 250 kB, with room for what takes several bytes. */
+export const HOME = { blocks: 100, together: 80_000 } as const;
 
 /** https://docs.slack.dev/interactivity/handling-user-interaction#message_responses */
 export const RESPONSE_URL = { uses: 5, lifeMs: 30 * 60_000 } as const;

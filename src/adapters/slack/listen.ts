@@ -3,26 +3,31 @@
  * where answers go. Owns what is under way, so that a stop can wait until it was handed over.
  */
 import type { App } from '@slack/bolt';
-import type { Inbound } from '../../app/inbound.ts';
-import type { Choice, CommandShape, Surface } from '../../app/surface.ts';
-import type { Person } from '../../domain/person.ts';
+import type { Inbound } from '../../app/door/inbound.ts';
+import type { Choice, CommandShape, Surface } from '../../app/door/surface.ts';
+import type { Person } from '../../domain/policy/person.ts';
 import type { Log } from '../../ports/system.ts';
+import { createBounded } from '../kit/bounded.ts';
+import { createUnderWay } from '../kit/under-way.ts';
 import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { ASK, askForm, commandForm, findForm, FORM, readSubmitted, type Origin } from './forms.ts';
 import { publishHome } from './home.ts';
 import { readClick, readCommand, readHomeOpened, readMention, readShortcut, readSubmission } from './ingress.ts';
-import type { Clicked, Noted, Typed } from './ingress.ts';
+import type { Clicked, Mentioned, Noted, Typed } from './ingress.ts';
 import { stringOf, type Json } from './json.ts';
 import type { People } from './people.ts';
+import { REINSTALL } from './refusals.ts';
 import { COMMAND, SHORTCUT } from './registration.ts';
 import type { Replies } from './replies.ts';
+import type { Threads } from './threads.ts';
 
 export interface ListenOptions {
   readonly app: App;
   readonly api: SlackApi;
   readonly people: People;
   readonly replies: Replies;
+  readonly threads: Threads;
   readonly log: Log;
   readonly surface: Surface;
   readonly botUser: () => string | null;
@@ -42,37 +47,36 @@ type Body = Inbound['body'];
 const MOST_OPENED = 1_000;
 
 export function listen(options: ListenOptions): Listener {
-  const { app, api, people, replies, log, surface } = options;
-  const underWay = new Set<Promise<void>>();
-  const opened = new Set<string>();
+  const { app, api, people, replies, threads, log, surface } = options;
+  const underWay = createUnderWay();
+  const opened = createBounded<true>(MOST_OPENED);
 
   /** The work behind an acknowledgement: its end is awaited by nobody but a stop. */
   function begin(work: () => Promise<void>): void {
-    const running = work()
-      .catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause))
-      .finally(() => underWay.delete(running));
-    underWay.add(running);
+    underWay.add(work().catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause)));
   }
 
   /** Handed over: the app claims the delivery and works; its end may take as long as a run. */
   function handOver(deliveryId: string, person: Person, origin: Origin, body: Body, after?: () => Promise<void>): void {
     const { channel, thread } = origin;
     const address = { platform: 'slack', channel, user: null, thread } as const;
-    surface
-      .handle({ deliveryId, person, address, body, detached: options.detached })
+    const work = () => surface.handle({ deliveryId, person, address, body, detached: options.detached });
+    (body.kind === 'press' ? replies.afterClick(work) : work())
       .then(async () => after?.())
       .catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause));
   }
 
-  function remember({ channel, user, responseUrl }: Typed | Clicked | Noted): void {
-    if (responseUrl !== null) replies.remember({ channel, user: user.id, url: responseUrl });
+  function remember(happened: Typed | Clicked | Noted | Mentioned): void {
+    const { channel, user, thread, isInThread } = happened;
+    if (thread !== null && isInThread) threads.seen(channel, thread);
+    const url = 'responseUrl' in happened ? happened.responseUrl : null;
+    if (url !== null) replies.remember({ channel, user: user.id, url });
   }
 
   /** A form is opened once however often its event is delivered; a repeated one counts as opened. */
   async function openForm(trigger: string, view: Json): Promise<boolean> {
     if (opened.has(trigger)) return true;
-    if (opened.size >= MOST_OPENED) opened.clear();
-    opened.add(trigger);
+    opened.set(trigger, true);
     try {
       await api.call('views.open', { trigger_id: trigger, view });
       return true;
@@ -83,12 +87,13 @@ export function listen(options: ListenOptions): Listener {
   }
 
   async function onTyped(typed: Typed): Promise<void> {
-    const person = await people.find(typed.user);
     const command = findForm(surface.commands, typed.line);
     if (command !== undefined) {
-      const form = commandForm(command, await choicesOf(surface, person, command), typed);
+      // Slack opens it within 3 s alone: nothing is asked of it before. What can't be chosen yet is typed.
+      const form = commandForm(command, await choicesOf(surface, people.known(typed.user), command), typed);
       if (await openForm(typed.triggerId, form)) return;
     }
+    const person = await people.find(typed.user);
     // Without a form the app says what is missing.
     handOver(typed.deliveryId, person, typed, { kind: 'line', text: typed.line });
   }
@@ -101,13 +106,14 @@ export function listen(options: ListenOptions): Listener {
     }
     const person = await people.find(clicked.user);
     const refresh = (): Promise<void> => publishHome({ api, log, surface }, person);
-    const body = { kind: 'press', token: button.token } as const;
+    const body = { kind: 'press', token: button.token, message: clicked.messageTs } as const;
     handOver(clicked.deliveryId, person, clicked, body, clicked.isHome ? refresh : undefined);
   }
 
   async function onNoted(noted: Noted): Promise<void> {
-    const [person, permalink] = await Promise.all([people.find(noted.user), permalinkOf(api, noted)]);
-    const { text, author, writtenAt } = noted;
+    const { text, writtenAt } = noted;
+    const asked = [people.find(noted.user), permalinkOf(api, noted), people.nameOf(noted.author)] as const;
+    const [person, permalink, author] = await Promise.all(asked);
     handOver(noted.deliveryId, person, noted, { kind: 'note', note: { text, author, permalink, writtenAt } });
   }
 
@@ -117,8 +123,8 @@ export function listen(options: ListenOptions): Listener {
     if (sent === null || submitted === null) return;
     const person = await people.find(sent.user);
     const body: Body =
-      submitted.kind === 'line'
-        ? { kind: 'line', text: submitted.line }
+      submitted.kind === 'fields'
+        ? { kind: 'fields', command: submitted.command, fields: submitted.fields }
         : { kind: 'press', token: submitted.token, text: submitted.words };
     handOver(sent.deliveryId, person, submitted.origin, body);
   }
@@ -156,6 +162,7 @@ export function listen(options: ListenOptions): Listener {
   app.event('app_mention', ({ body }) => {
     const mentioned = readMention(body, options.botUser());
     if (mentioned === null) return Promise.resolve();
+    remember(mentioned);
     begin(async () => {
       const person = await people.find(mentioned.user);
       handOver(mentioned.deliveryId, person, mentioned, { kind: 'line', text: mentioned.line });
@@ -165,14 +172,19 @@ export function listen(options: ListenOptions): Listener {
   app.event('app_home_opened', ({ body }) => {
     const user = readHomeOpened(body);
     if (user === null) return Promise.resolve();
-    begin(async () => publishHome({ api, log, surface }, await people.find({ id: user, name: null })));
+    begin(async () => publishHome({ api, log, surface }, await people.find({ id: user, name: null, team: null })));
     return Promise.resolve();
   });
+  // An uninstalled app hears this and nothing after it.
+  for (const end of ['app_uninstalled', 'tokens_revoked']) {
+    app.event(end, () => {
+      log.error('the Slack app was taken out of the workspace, or its token revoked', { event: end, next: REINSTALL });
+      return Promise.resolve();
+    });
+  }
 
   return {
-    async handedOver() {
-      while (underWay.size > 0) await Promise.all(underWay);
-    },
+    handedOver: () => underWay.over(),
   };
 }
 

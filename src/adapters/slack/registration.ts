@@ -2,7 +2,7 @@
  * The definition of the Slack app: its command, its shortcut, events and exactly the scopes that are used, in both modes. The files
  * in `deploy/` say the same and are tested against it. Keys as in https://docs.slack.dev/reference/app-manifest.
  */
-import type { CommandShape } from '../../app/surface.ts';
+import type { CommandShape } from '../../app/door/surface.ts';
 import type { Json } from './json.ts';
 
 export const COMMAND = '/lxd';
@@ -14,6 +14,8 @@ export interface Scope {
   readonly name: string;
   /** What stops working without it; null when nothing works. */
   readonly without: string | null;
+  /** Something that an app which was made without it does not miss: no check asks for it. */
+  readonly isExtra?: true;
 }
 
 /**
@@ -25,6 +27,7 @@ export const SCOPES: readonly Scope[] = [
   { name: 'chat:write', without: null },
   { name: 'app_mentions:read', without: 'mentions in threads are not heard' },
   { name: 'usergroups:read', without: 'roles given to user groups count for nobody' },
+  { name: 'users:read', without: 'who was only mentioned is named by an id', isExtra: true },
   { name: 'files:write', without: 'exports and pictures can’t be sent' },
   { name: 'channels:read', without: 'this check can’t see whether the bot is in a public channel' },
   { name: 'groups:read', without: 'this check can’t see whether the bot is in a private channel' },
@@ -63,7 +66,10 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
     },
     oauth_config: { scopes: { bot: SCOPES.map(({ name }) => name) } },
     settings: {
-      event_subscriptions: { ...requestUrl, bot_events: ['app_home_opened', 'app_mention'] },
+      event_subscriptions: {
+        ...requestUrl,
+        bot_events: ['app_home_opened', 'app_mention', 'app_uninstalled', 'tokens_revoked'],
+      },
       interactivity: { is_enabled: true, ...requestUrl },
       org_deploy_enabled: false,
       socket_mode_enabled: mode === 'socket',

@@ -5,30 +5,31 @@
  */
 import type { Message, Tone } from '../../chat/message.ts';
 import type { Data } from '../../domain/data.ts';
+import { fencedText } from '../kit/fenced.ts';
+import { signed } from '../kit/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
-import { clamp, fencedText, type Part } from './clamp.ts';
+import { clamp, type Part } from './clamp.ts';
 import { cutEscaped, escapeText, monoText, plainText } from './escape.ts';
 import type { Json } from './json.ts';
 import { MESSAGE } from './limits.ts';
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
 
 export interface Payload {
   readonly text: string;
   readonly blocks: readonly Json[];
 }
 
-const TONE_SIGN: Readonly<Record<Tone, string>> = {
-  good: '🟢',
-  info: '🔵',
-  warning: '🟠',
-  danger: '🔴',
-  neutral: '⚪',
-};
 /** What the line about the rest may cost. */
 const REST_COST = 500;
 
-export function renderMessage(message: Message, data: Data | null = null, budget: number = MESSAGE.together): Payload {
+/** `budget` in characters of JSON and `most` blocks: a view takes more than a message. */
+export function renderMessage(
+  message: Message,
+  data: Data | null = null,
+  budget: number = MESSAGE.together,
+  most: number = MESSAGE.blocks,
+): Payload {
   const buttons = renderButtons(message.actions);
   const rendered = message.blocks.map((block, index) =>
     index === 0 && block.kind === 'heading' ? headOf(message.tone, block.text) : renderBlock(block),
@@ -36,7 +37,7 @@ export function renderMessage(message: Message, data: Data | null = null, budget
   const parts = rendered.flatMap((each) => each.parts);
   const all: readonly Part[] = parts.length > 0 ? parts : [{ kind: 'text', text: summaryOf(message) }];
   const room = budget - JSON.stringify(buttons.blocks).length - REST_COST;
-  const { parts: kept, fell } = clamp(all, room, MESSAGE.blocks - 2);
+  const { parts: kept, fell } = clamp(all, room, most - 1 - buttons.blocks.length);
   const folded = rendered.flatMap((each) => each.folded);
   const hidden = folded.length > 2 ? [`${folded.length} folded texts`] : folded;
   const missing = [...hidden, ...fell, ...buttons.fell];
@@ -54,12 +55,12 @@ export function renderBare(message: Message, data: Data | null): Payload {
 
 function summaryOf(message: Message): string {
   const words = escapeText(message.summary);
-  return cutEscaped(`${TONE_SIGN[message.tone]} ${words.trim() === '' ? 'Lockstep' : words}`, MESSAGE.text - 500);
+  return cutEscaped(signed(message.tone, words.trim() === '' ? 'Lockstep' : words), MESSAGE.text - 500);
 }
 
 function headOf(tone: Tone, text: string): { readonly parts: readonly Part[]; readonly folded: readonly string[] } {
   const words = plainText(text, MESSAGE.header - 3);
-  const head: Part = { kind: 'header', text: `${TONE_SIGN[tone]} ${words}` };
+  const head: Part = { kind: 'header', text: signed(tone, words) };
   // A heading that does not fit stands below once more, whole.
   const isCut = words.endsWith('…') && !text.endsWith('…');
   return { parts: isCut ? [head, { kind: 'text', text: escapeText(text) }] : [head], folded: [] };
@@ -90,8 +91,6 @@ function blockOf(part: Part): Json {
       return sectionOf(part.text);
     case 'note':
       return contextOf(part.text);
-    case 'fields':
-      return { type: 'section', fields: part.fields.map(mrkdwn) };
     case 'fenced':
       return sectionOf(fencedText(part));
     case 'divider':

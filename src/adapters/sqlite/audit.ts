@@ -3,16 +3,26 @@
  * store that is open and, read-only, for the data directory of a running process.
  */
 import { existsSync } from 'node:fs';
-import type { Problem } from '../../domain/problem.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
-import { verifyChain } from '../../domain/timeline-chain.ts';
-import type { TimelineEntry } from '../../domain/timeline.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
+import { GENESIS, verifyChain } from '../../domain/timeline/timeline-chain.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
+import { STORAGE_FAULTS } from '../../words/storage.ts';
 import { openReader, type Connection } from './connection.ts';
 import { dataFiles, type DataFiles } from './data-files.ts';
+import { isSqliteError } from './driver.ts';
 import { checkHeadBeside, checkHeadFile, type HeadCheck } from './head-file.ts';
-import { describeStorageError, isSqliteError } from './sqlite-problem.ts';
-import { findDamage, findEntry, findHead, listEntries, streamEvidence, type ChainHead } from './timeline.ts';
+import { describeStorageError } from './sqlite-problem.ts';
+import {
+  archivedLink,
+  findDamage,
+  findHash,
+  findHead,
+  listEntries,
+  streamEvidence,
+  type ChainHead,
+} from './timeline.ts';
 
 type AuditVerdict =
   | { readonly ok: true; readonly head: ChainHead | null }
@@ -42,6 +52,8 @@ export interface Audit {
 }
 
 export interface AuditReader extends Audit {
+  /** The last entry that was archived; sequence 0 where none was. */
+  archived(): ChainHead;
   listTimeline(query: TimelineQuery): readonly TimelineEntry[];
   close(): void;
 }
@@ -53,17 +65,25 @@ export function auditOver(connection: Connection, files: DataFiles): Audit {
   };
 }
 
+/** A chain that does not begin at 1 has to say itself where its beginning went. */
 function verify(connection: Connection, expected: string | null): AuditVerdict {
+  let after = GENESIS;
   let read = 0;
+  let isTold = true;
   function* counted(): Generator<TimelineEntry> {
     for (const entry of streamEvidence(connection)) {
       yield entry;
       read += 1;
+      isTold ||= entry.says?.some((one) => one.code === 'archived' && one.hash === after.hash) === true;
     }
   }
   try {
-    const verdict = verifyChain(counted(), expected);
+    after = archivedLink(connection);
+    read = after.sequence;
+    isTold = read === 0;
+    const verdict = verifyChain(counted(), expected, after);
     if (verdict.kind === 'broken') return { ok: false, sequence: verdict.sequence, reason: verdict.reason };
+    if (!isTold) return { ok: false, sequence: after.sequence + 1, reason: 'gap' };
     if (findDamage(connection) !== null) return { ok: false, sequence: 0, reason: 'damaged' };
     return { ok: true, head: findHead(connection) };
   } catch (error) {
@@ -85,8 +105,9 @@ export function openAudit(dataDir: string): Result<AuditReader, Problem> {
       checkHead: () =>
         checkHeadBeside(files, () => ({
           head: findHead(connection),
-          findHash: (sequence) => findEntry(connection, sequence)?.hash ?? null,
+          findHash: (sequence) => findHash(connection, sequence),
         })),
+      archived: () => connection.read(() => archivedLink(connection)),
       listTimeline: (query) => connection.read(() => listEntries(connection, query)),
       close: () => {
         connection.close();
@@ -97,10 +118,6 @@ export function openAudit(dataDir: string): Result<AuditReader, Problem> {
   }
 }
 
-function absentProblem(dataDir: string): Problem {
-  return {
-    code: 'bad-argument',
-    text: `There is no database of Lockstep in ${dataDir}.`,
-    next: 'Name the data directory that Lockstep runs on with --data DIR or LOCKSTEP_DATA.',
-  };
+export function absentProblem(dataDir: string): Problem {
+  return { code: 'bad-argument', ...STORAGE_FAULTS.absent(dataDir) };
 }

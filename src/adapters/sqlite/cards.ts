@@ -2,8 +2,8 @@
  * Cards: what has to be shown where, and which revision of it was delivered. Owns the table `card`, which is the outbox; holds
  * references only, never a rendered text.
  */
-import type { IncidentId, RunId } from '../../domain/ids.ts';
-import type { Platform } from '../../domain/person.ts';
+import type { IncidentId, RunId } from '../../domain/base/ids.ts';
+import type { Platform } from '../../domain/policy/person.ts';
 import type { Card, CardSubject, NewCard, Store } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';
 
@@ -22,6 +22,7 @@ interface CardRow {
   readonly delivered_revision: number;
   readonly attempts: number;
   readonly not_before: number;
+  readonly last_failure: string | null;
 }
 
 const BEHIND = 'delivered_revision < revision AND gone_because IS NULL';
@@ -87,8 +88,13 @@ export function countBehind(connection: Connection): number {
   return connection.select<{ n: number }>(`SELECT count(*) AS n FROM card WHERE ${BEHIND}`).get()?.n ?? 0;
 }
 
+/** Also that of its incident, which says how its recovery stands. */
 export function bumpRunCards(connection: Connection, run: RunId): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE subject_run = ?', run);
+  connection.run(
+    'UPDATE card SET revision = revision + 1 WHERE subject_incident = (SELECT incident FROM run WHERE id = ?)',
+    run,
+  );
 }
 
 export function bumpIncidentCards(connection: Connection, incident: IncidentId): void {
@@ -135,6 +141,7 @@ function toCard(row: CardRow): Card {
     deliveredRevision: row.delivered_revision,
     attempts: row.attempts,
     notBefore: row.not_before,
+    lastFailure: row.last_failure,
   };
 }
 

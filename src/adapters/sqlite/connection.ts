@@ -2,10 +2,11 @@
  * One connection: durability settings asserted, format checked and brought up to date, statements prepared once. Owns
  * transactions (`commit`) and the wrapping of SQLite's errors; knows no table but `meta`.
  */
-import Database from 'better-sqlite3';
-import type { Problem } from '../../domain/problem.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
+import { STORAGE_FAULTS } from '../../words/storage.ts';
 import type { DataFiles } from './data-files.ts';
+import { openDatabase, type Database, type Statement } from './driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from './migrations.ts';
 import { asStoreError, corruptProblem } from './sqlite-problem.ts';
 
@@ -37,7 +38,7 @@ export interface OpenDatabase {
 }
 
 export function openConnection(open: OpenDatabase): Result<Connection, Problem> {
-  const raw = new Database(open.files.database, { timeout: 5000 });
+  const raw = openDatabase(open.files.database, { timeout: 5000 });
   try {
     const problem = checkFormat(raw, open.files.directory) ?? checkStructure(raw, open.files.directory);
     if (problem !== null) {
@@ -46,6 +47,8 @@ export function openConnection(open: OpenDatabase): Result<Connection, Problem> 
     }
     configure(raw, open.maxPageCount);
     migrate(raw);
+    // SQLite waits for a lock by standing still, and everything else in this process with it: `store-over.ts` waits instead.
+    raw.pragma('busy_timeout = 0');
     return ok(wrap(raw, open.files.directory));
   } catch (error) {
     raw.close();
@@ -58,7 +61,7 @@ export function openConnection(open: OpenDatabase): Result<Connection, Problem> 
  * be read shows when it is read.
  */
 export function openReader(files: DataFiles): Result<Connection, Problem> {
-  const raw = new Database(files.database, { readonly: true, fileMustExist: true, timeout: 5000 });
+  const raw = openDatabase(files.database, { readonly: true, fileMustExist: true, timeout: 5000 });
   try {
     const problem = checkFormat(raw, files.directory);
     if (problem === null) return ok(wrap(raw, files.directory));
@@ -71,31 +74,25 @@ export function openReader(files: DataFiles): Result<Connection, Problem> {
 }
 
 /** Before anything is written: a database of another program, a newer Lockstep or a broken disk is left as it is. */
-function checkFormat(raw: Database.Database, directory: string): Problem | null {
+function checkFormat(raw: Database, directory: string): Problem | null {
   const version = pragma(raw, 'user_version');
   const application = pragma(raw, 'application_id');
   const isEmpty = pragma(raw, 'schema_version') === 0;
   if (isEmpty) return null;
-  if (application !== APPLICATION_ID) return corruptProblem(directory, 'it carries the mark of another program');
+  if (application !== APPLICATION_ID) return corruptProblem(directory, null);
   return version > MIGRATIONS.length ? newerProblem(raw, directory, version) : null;
 }
 
-function checkStructure(raw: Database.Database, directory: string): Problem | null {
+function checkStructure(raw: Database, directory: string): Problem | null {
   const verdict: unknown = raw.pragma('quick_check(1)', { simple: true });
   return verdict === 'ok' ? null : corruptProblem(directory, String(verdict));
 }
 
-function newerProblem(raw: Database.Database, directory: string, version: number): Problem {
-  const writer = findWriter(raw);
-  const known = MIGRATIONS.length;
-  return {
-    code: 'data-newer',
-    text: `The database in ${directory} has format ${version}, written by Lockstep ${writer ?? 'of a later version'}; this Lockstep knows formats up to ${known}.`,
-    next: `Start Lockstep ${writer ?? 'of that later version'} or newer on it, or restore a backup from before the upgrade, or name another directory with --data DIR.`,
-  };
+function newerProblem(raw: Database, directory: string, version: number): Problem {
+  return { code: 'data-newer', ...STORAGE_FAULTS.newer(directory, version, MIGRATIONS.length, findWriter(raw)) };
 }
 
-function findWriter(raw: Database.Database): string | undefined {
+function findWriter(raw: Database): string | undefined {
   try {
     return raw.prepare<[], { value: string }>(`SELECT value FROM meta WHERE key = 'lockstep-version'`).get()?.value;
   } catch {
@@ -103,7 +100,7 @@ function findWriter(raw: Database.Database): string | undefined {
   }
 }
 
-function configure(raw: Database.Database, maxPageCount: number | null): void {
+function configure(raw: Database, maxPageCount: number | null): void {
   if (maxPageCount !== null) raw.pragma(`max_page_count = ${Math.trunc(maxPageCount)}`);
   raw.pragma('journal_mode = WAL');
   raw.pragma('synchronous = FULL');
@@ -116,7 +113,7 @@ function configure(raw: Database.Database, maxPageCount: number | null): void {
   if (pragma(raw, 'foreign_keys') !== 1) throw new Error('the database would not check foreign keys');
 }
 
-function migrate(raw: Database.Database): void {
+export function migrate(raw: Database): void {
   for (let version = pragma(raw, 'user_version'); version < MIGRATIONS.length; version += 1) {
     const sql = MIGRATIONS[version] ?? '';
     raw
@@ -130,7 +127,7 @@ function migrate(raw: Database.Database): void {
 }
 
 /** Plain statements, since better-sqlite3's own wrapper costs several times as much as a small change itself. */
-function inTransaction<T>(raw: Database.Database, control: Control, work: () => T): T {
+function inTransaction<T>(raw: Database, control: Control, work: () => T): T {
   control.begin.run();
   try {
     const value = work();
@@ -143,18 +140,19 @@ function inTransaction<T>(raw: Database.Database, control: Control, work: () => 
 }
 
 interface Control {
-  readonly begin: Database.Statement<[]>;
-  readonly commit: Database.Statement<[]>;
-  readonly rollback: Database.Statement<[]>;
+  readonly begin: Statement<[]>;
+  readonly commit: Statement<[]>;
+  readonly rollback: Statement<[]>;
 }
 
-function pragma(raw: Database.Database, name: string): number {
+function pragma(raw: Database, name: string): number {
   return Number(raw.pragma(name, { simple: true }));
 }
 
-function wrap(raw: Database.Database, directory: string): Connection {
-  const statements = new Map<string, Database.Statement<Value[]>>();
-  const prepare = (sql: string): Database.Statement<Value[]> => {
+/** `directory` is for the words of an error. */
+export function wrap(raw: Database, directory: string): Connection {
+  const statements = new Map<string, Statement<Value[]>>();
+  const prepare = (sql: string): Statement<Value[]> => {
     const known = statements.get(sql);
     if (known !== undefined) return known;
     const made = raw.prepare<Value[]>(sql);

@@ -3,7 +3,8 @@
  * learns that. Owns the count of different people, the expiry at the moment of the click, and the use of the button's token;
  * who may approve is decided before, by the policy.
  */
-import type { Run } from '../../domain/run.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { RunSays } from '../../domain/says/run.ts';
 import type { Decided, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
@@ -34,7 +35,7 @@ function takeEffect(connection: Connection, input: Input, before: Run): Decided 
   insertApproval(connection, input.run, record);
   insertEntries(connection, input.entries, record.at);
   if (record.decision === 'reject') {
-    setState(connection, before, { to: 'rejected', at: record.at, explanation: record.reason });
+    setState(connection, before, { to: 'rejected', at: record.at, explanation: reasonOf(record) });
   } else if (countApprovers(before, record.by) >= input.required) {
     setState(connection, before, { to: 'approved', at: record.at, explanation: before.explanation });
   } else {
@@ -43,6 +44,10 @@ function takeEffect(connection: Connection, input: Input, before: Run): Decided 
   }
   consumeToken(connection, input);
   return { kind: 'decided', run: requireRunRow(connection, input.run) };
+}
+
+function reasonOf({ reason }: Input['record']): readonly RunSays[] | null {
+  return reason === null ? null : [{ code: 'reason', text: reason }];
 }
 
 function countApprovers(before: Run, by: string): number {

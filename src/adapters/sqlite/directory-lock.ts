@@ -2,14 +2,15 @@
  * One process per data directory. The lock is an exclusive transaction on `lock.db`, held open: the kernel lets go of it when
  * the process ends, however it ends, so there is no stale lock to break. `holder.json` only says who holds it, for people.
  */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import Database from 'better-sqlite3';
-import type { Problem } from '../../domain/problem.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
-import { preparePrivateFile, type DataFiles } from './data-files.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
+import { inUse } from '../../words/storage.ts';
+import { dataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
+import { isSqliteError, openDatabase } from './driver.ts';
 
-interface Holder {
+export interface Holder {
   readonly pid: number;
   readonly command: string;
   /** ISO-8601 UTC. */
@@ -29,15 +30,19 @@ export interface LockRequest {
   readonly waitMs: number;
 }
 
+/** Locks of this process. A connection that nothing refers to any more is closed by the garbage collector, and its lock with it. */
+const held = new Set<ReturnType<typeof openDatabase>>();
+
 export function takeDirectoryLock(request: LockRequest): Result<DirectoryLock, Problem> {
   const { files } = request;
   preparePrivateFile(files.lock);
-  const lock = new Database(files.lock, { timeout: request.waitMs });
+  const lock = openDatabase(files.lock, { timeout: request.waitMs });
   try {
     lock.exec('BEGIN EXCLUSIVE');
   } catch (error) {
     lock.close();
-    if (error instanceof Database.SqliteError && error.code.startsWith('SQLITE_BUSY')) return err(inUse(files));
+    if (isSqliteError(error) && error.code.startsWith('SQLITE_BUSY'))
+      return err({ code: 'data-in-use', ...inUse(files.directory, readHolder(files.holder)) });
     throw error;
   }
   try {
@@ -46,8 +51,10 @@ export function takeDirectoryLock(request: LockRequest): Result<DirectoryLock, P
     lock.close();
     throw error;
   }
+  held.add(lock);
   return ok({
     release() {
+      held.delete(lock);
       rmSync(files.holder, { force: true });
       lock.close();
     },
@@ -59,21 +66,23 @@ function writeHolder({ files, command, nowMs }: LockRequest): void {
   writeFileSync(files.holder, `${JSON.stringify(holder)}\n`, { mode: 0o600 });
 }
 
-function inUse(files: DataFiles): Problem {
-  const holder = findHolder(files.holder);
-  const who =
-    holder === undefined
-      ? 'another process'
-      : `process ${holder.pid} on ${holder.host} (${holder.command}), running since ${holder.startedAt}`;
-  const stop = holder === undefined ? 'Stop that process' : `Stop it (kill ${holder.pid})`;
-  return {
-    code: 'data-in-use',
-    text: `The data directory ${files.directory} is in use by ${who}.`,
-    next: `${stop}, or wait for its end, or name another directory with --data DIR or LOCKSTEP_DATA.`,
-  };
+/** Who has that directory now; null when nobody does, whatever an ended process left there. */
+export function findHolder(dataDir: string): Holder | null {
+  const files = dataFiles(dataDir);
+  if (!existsSync(files.lock)) return null;
+  const lock = openDatabase(files.lock, { timeout: 0 });
+  try {
+    lock.exec('BEGIN EXCLUSIVE');
+    return null;
+  } catch (error) {
+    if (isSqliteError(error) && error.code.startsWith('SQLITE_BUSY')) return readHolder(files.holder) ?? null;
+    throw error;
+  } finally {
+    lock.close();
+  }
 }
 
-function findHolder(path: string): Holder | undefined {
+function readHolder(path: string): Holder | undefined {
   try {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isHolder(value) ? value : undefined;

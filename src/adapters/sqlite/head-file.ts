@@ -7,8 +7,8 @@
  * behind, which is no mismatch. A rename per append would cost as much again as the commit itself.
  */
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { Problem } from '../../domain/problem.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { lostHead, type Mismatch } from '../../words/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import type { ChainHead } from './timeline.ts';
 
@@ -22,10 +22,8 @@ export interface HeadFile {
 /** Longest record: 16 digits, 64 hex characters and the JSON around them. */
 const RECORD_BYTES = 128;
 
-type Mismatch = 'missing' | 'unreadable' | 'ahead' | 'differs';
-
 interface LostHead {
-  readonly mismatch: Mismatch;
+  readonly mismatch: Mismatch['of'];
   readonly noted: ChainHead | null;
   readonly found: ChainHead | null;
 }
@@ -42,9 +40,8 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
   const descriptor = openSync(files.head, lost === null && source.head !== null ? 'r+' : 'w', 0o600);
   const file: HeadFile = {
     write(head) {
-      const record = `${JSON.stringify({ sequence: head.sequence, hash: head.hash }).padEnd(RECORD_BYTES - 1)}\n`;
       try {
-        writeSync(descriptor, record, 0);
+        writeSync(descriptor, recordOf(head), 0);
       } catch {
         // The commit stands. A head that lags is no mismatch, and the next append writes it again.
       }
@@ -55,6 +52,15 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
   };
   if (source.head !== null) file.write(source.head);
   return file;
+}
+
+/** For a database that was put there on purpose. */
+export function noteHead(files: DataFiles, head: ChainHead): void {
+  writeFileSync(files.head, recordOf(head), { mode: 0o600 });
+}
+
+function recordOf({ sequence, hash }: ChainHead): string {
+  return `${JSON.stringify({ sequence, hash }).padEnd(RECORD_BYTES - 1)}\n`;
 }
 
 export function checkHeadFile(files: DataFiles): HeadCheck {
@@ -83,7 +89,11 @@ function compare(path: string, source: HeadSource): LostHead | null {
 }
 
 function compareValue(value: unknown, source: HeadSource): LostHead | null {
-  const lost = (mismatch: Mismatch, noted: ChainHead | null): LostHead => ({ mismatch, noted, found: source.head });
+  const lost = (mismatch: Mismatch['of'], noted: ChainHead | null): LostHead => ({
+    mismatch,
+    noted,
+    found: source.head,
+  });
   if (value === 'absent') return source.head === null ? null : lost('missing', null);
   if (!isHead(value)) return source.head === null ? null : lost('unreadable', null);
   if (source.head === null || value.sequence > source.head.sequence) return lost('ahead', value);
@@ -96,30 +106,10 @@ function keepLost(files: DataFiles, lost: LostHead): void {
   writeFileSync(files.lostHead, `${JSON.stringify(lost)}\n`, { mode: 0o600 });
 }
 
-function describeLost(files: DataFiles, lost: LostHead | null): Problem {
-  return {
-    code: 'data-corrupt',
-    text: `The timeline in ${files.directory} is not the one that was last written: ${describeMismatch(lost)}.`,
-    next: `Compare with the newest export or log line (lockstep audit verify --expect HASH) and look for the newer lockstep.db; once that is settled, remove ${files.lostHead} (it is written when Lockstep opens the directory).`,
-  };
-}
-
-function describeMismatch(lost: LostHead | null): string {
-  const found = lost?.found?.sequence ?? 0;
-  const noted = lost?.noted?.sequence ?? 0;
-  if (lost === null) return 'an earlier opening noted a mismatch';
-  switch (lost.mismatch) {
-    case 'ahead':
-      return `entry ${noted} had been recorded, the database ends at entry ${found} (a cut tail, or an older copy)`;
-    case 'differs':
-      return `entry ${noted} has another hash than the one that was noted`;
-    case 'missing':
-      return `timeline-head.json was missing while the database held ${found} entries`;
-    case 'unreadable':
-      return `timeline-head.json could not be read while the database held ${found} entries`;
-    default:
-      return assertNever(lost.mismatch);
-  }
+function describeLost({ directory, lostHead: note }: DataFiles, lost: LostHead | null): Problem {
+  const mismatch =
+    lost === null ? null : { of: lost.mismatch, noted: lost.noted?.sequence ?? 0, found: lost.found?.sequence ?? 0 };
+  return { code: 'data-corrupt', ...lostHead(directory, mismatch, note) };
 }
 
 function readJson(path: string): unknown {

@@ -2,13 +2,20 @@
  * Incidents as rows, and their changes as bodies of one transaction. Owns one open incident per cluster, the reopening within the
  * grace time, and where an incident's cards hang; which change may follow which is the domain's.
  */
-import type { ClusterName, IncidentId, RunId } from '../../domain/ids.ts';
-import { applyChange } from '../../domain/incident-machine.ts';
-import { isWithinGrace, newIncident, openedEntry, withLeadUp } from '../../domain/incident.ts';
-import type { Incident, IncidentOrigin, IncidentSeverity, IncidentState, Moment } from '../../domain/incident.ts';
-import { leadUpTo, type Because, type Opening } from '../../domain/lead-up.ts';
-import type { Platform } from '../../domain/person.ts';
+import type { ClusterName, IncidentId, RunId } from '../../domain/base/ids.ts';
+import { applyChange } from '../../domain/incident/incident-machine.ts';
+import { belongingOf, newIncident, openedEntry, withLeadUp } from '../../domain/incident/incident.ts';
+import type {
+  Incident,
+  IncidentOrigin,
+  IncidentSeverity,
+  IncidentState,
+  Moment,
+} from '../../domain/incident/incident.ts';
+import { leadUpTo, type Because, type Opening } from '../../domain/incident/lead-up.ts';
+import type { Platform } from '../../domain/policy/person.ts';
 import type { Card, IncidentChanged, NewCard, OpenedIncident, OpenIncident, Store } from '../../ports/store.ts';
+import { entryInWords } from '../../words/entries.ts';
 import { bumpIncidentCards, insertCard, listCardsOf } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { insertEntries, listEntries } from './timeline.ts';
@@ -64,24 +71,21 @@ export function openOrJoin(connection: Connection, open: OpenIncident): OpenedIn
 }
 
 function openRow(connection: Connection, { incident: wanted, graceMs, because }: OpenIncident): OpenedIncident {
-  const present = findOpen(connection, wanted.cluster);
-  if (present !== null) return { kind: 'joined', incident: present };
-  const last = selectIncidents(
-    connection,
-    'WHERE cluster = ? ORDER BY resolved_at DESC, ordinal DESC LIMIT 1',
-    wanted.cluster,
-  )[0];
-  if (last !== undefined && isWithinGrace(last, wanted.opened.at, graceMs)) {
-    const change = { kind: 'reopen', why: wanted.title } as const;
+  const newest = 'WHERE cluster = ? ORDER BY resolved_at DESC, ordinal DESC LIMIT 1';
+  const last = selectIncidents(connection, newest, wanted.cluster)[0] ?? null;
+  const belongs = belongingOf(wanted, { open: findOpen(connection, wanted.cluster), last }, graceMs);
+  if (belongs.kind === 'joins') return { kind: 'joined', incident: belongs.incident };
+  if (belongs.kind === 'reopens') {
+    const { incident, ...change } = { ...belongs, kind: 'reopen' as const };
     return {
       kind: 'reopened',
-      incident: alter(connection, { incident: last.id, change, moment: wanted.opened }, because).incident,
+      incident: alter(connection, { incident: incident.id, change, moment: wanted.opened }, because).incident,
     };
   }
   const made = newIncident(wanted);
   const led = leadUp(connection, made, { at: made.opened.at, because: because ?? null });
   insertIncident(connection, made);
-  insertEntries(connection, [openedEntry(made, led)], made.opened.at);
+  insertEntries(connection, [entryInWords(openedEntry(made, led))], made.opened.at);
   return { kind: 'opened', incident: made };
 }
 
@@ -109,8 +113,10 @@ export function alter(
   if (holder !== null && holder.id !== before.id) return { kind: 'held', incident: before, holder };
   const { incident, entry } = changed.value;
   connection.run(
-    `UPDATE incident SET state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,
+    `UPDATE incident SET title = ?, severity = ?, state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,
       resolved_at = ?, resolved_by = ?, reopens = ?, summary = ? WHERE id = ?`,
+    incident.title,
+    incident.severity,
     incident.state,
     incident.lead,
     ...columnsOf(incident.acknowledged),
@@ -121,7 +127,7 @@ export function alter(
     incident.id,
   );
   const led = input.change.kind === 'reopen' ? leadUp(connection, before, { at: input.moment.at, because }) : [];
-  insertEntries(connection, [withLeadUp(entry, led)], input.moment.at);
+  insertEntries(connection, [entryInWords(withLeadUp(entry, led))], input.moment.at);
   bumpIncidentCards(connection, incident.id);
   return { kind: 'changed', incident };
 }

@@ -194,7 +194,73 @@ CREATE INDEX card_behind ON card (ordinal) WHERE delivered_revision < revision A
 /** Entries that led to an incident, named by the one that opens it. */
 const VERSION_3 = 'ALTER TABLE timeline ADD COLUMN includes TEXT;';
 
-export const MIGRATIONS: readonly string[] = [VERSION_1, VERSION_2, VERSION_3];
+/**
+ * Cards were given up at refusals that pass or can be mended: the bot not invited yet, one failed edit. What stands in a chat is brought
+ * up to date; what was never posted is posted if its run or incident is not over, as it would be by now. Deleted messages stay so.
+ */
+const VERSION_4 = `
+UPDATE card SET gone_because = NULL, attempts = 0, not_before = 0
+WHERE gone_because IS NOT NULL AND delivered_revision < revision
+  AND gone_because NOT LIKE 'The message was deleted%' AND gone_because <> 'nothing to say any more'
+  AND (external_id IS NOT NULL
+    OR subject_run IN (SELECT id FROM run WHERE state IN ('drafted','awaiting-approval','approved','running','paused'))
+    OR subject_incident IN (SELECT id FROM incident WHERE state <> 'resolved')
+    OR subject_sequence IN (SELECT sequence FROM timeline
+      WHERE incident IN (SELECT id FROM incident WHERE state <> 'resolved')));
+`;
+
+/**
+ * A run can end `accepted`, and a step knows on whose word it counts as done. The list of states is a CHECK of its column, and other
+ * tables refer to this one: so the column is made anew, not the table.
+ */
+const VERSION_5 = `
+DROP INDEX run_active;
+DROP INDEX run_pending;
+ALTER TABLE run RENAME COLUMN state TO state_4;
+ALTER TABLE run ADD COLUMN state TEXT NOT NULL DEFAULT 'drafted' CHECK (state IN ('drafted','awaiting-approval','approved',
+    'running','paused','succeeded','accepted','failed','rolled-back','aborted','rejected','expired','superseded','stale'));
+UPDATE run SET state = state_4;
+ALTER TABLE run DROP COLUMN state_4;
+CREATE UNIQUE INDEX run_active ON run (cluster)
+  WHERE state IN ('drafted','awaiting-approval','approved','running','paused');
+CREATE INDEX run_pending ON run (expires_at) WHERE state = 'awaiting-approval';
+
+ALTER TABLE step ADD COLUMN taken_by TEXT;
+UPDATE step SET taken_by = substr(note, length('taken as done by ') + 1) WHERE state = 'done' AND note LIKE 'taken as done by %';
+`;
+
+/**
+ * What became of a step, why a run stands where it does and what an entry tells, as JSON of codes and values. The texts that older rows
+ * have stay in their columns.
+ */
+const VERSION_6 = `
+ALTER TABLE step ADD COLUMN says TEXT;
+ALTER TABLE run ADD COLUMN says TEXT;
+ALTER TABLE timeline ADD COLUMN says TEXT;
+`;
+
+/**
+ * The beginning of the timeline can be archived: what stands in a file may go, and nothing else. The indexes are for the foreign keys of
+ * what goes.
+ */
+const VERSION_7 = `
+DROP TRIGGER timeline_no_delete;
+CREATE TRIGGER timeline_no_delete BEFORE DELETE ON timeline
+  WHEN OLD.sequence > COALESCE((SELECT json_extract(value, '$.sequence') FROM meta WHERE key = 'archived'), 0)
+  BEGIN SELECT RAISE(ABORT, 'the timeline is append-only'); END;
+CREATE INDEX card_by_parent ON card (parent) WHERE parent IS NOT NULL;
+CREATE INDEX action_by_run ON action (run);
+`;
+
+export const MIGRATIONS: readonly string[] = [
+  VERSION_1,
+  VERSION_2,
+  VERSION_3,
+  VERSION_4,
+  VERSION_5,
+  VERSION_6,
+  VERSION_7,
+];
 
 /** `application_id` of the file, "LkSt": another program's database is never migrated. */
 export const APPLICATION_ID = 0x4c6b5374;

@@ -2,18 +2,20 @@
  * Opens a data directory as the durable store: lock, files, format, head, in this order. Owns the assembly; every method of the
  * port is one transaction of the functions beside this file. The only module of this folder that others import.
  */
-import type { Problem } from '../../domain/problem.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Store } from '../../ports/store.ts';
+import { archive, type ArchiveOutcome, type ArchiveRequest } from './archive.ts';
 import { auditOver, type Audit } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
-import { dataFiles, prepareDirectory, preparePrivateFile, type DataFiles } from './data-files.ts';
+import { dataFiles, leaveToOwner, prepareDirectory, preparePrivateFile, type DataFiles } from './data-files.ts';
 import { takeDirectoryLock, type DirectoryLock } from './directory-lock.ts';
 import { openHeadFile, type HeadFile } from './head-file.ts';
+import { countRuns, type RunCount } from './runs.ts';
 import { describeStorageError } from './sqlite-problem.ts';
 import { storeOver } from './store-over.ts';
-import { findEntry, findHead } from './timeline.ts';
+import { findHash, findHead } from './timeline.ts';
 
 export interface OpenStore {
   readonly dataDir: string;
@@ -30,6 +32,10 @@ export interface OpenStore {
 
 export interface SqliteStore extends Store, Audit {
   readonly dataDir: string;
+  /** All runs, without reading their plans. */
+  countRuns(): readonly RunCount[];
+  /** Moves the oldest part of the timeline into a file, with what it tells of. One part at a time: ask again until there is nothing. */
+  archive(request: ArchiveRequest): Promise<ArchiveOutcome>;
 }
 
 export function openStore(options: OpenStore): Result<SqliteStore, Problem> {
@@ -60,6 +66,7 @@ function openLocked(options: OpenStore, files: DataFiles, lock: DirectoryLock): 
     connection = opened.value;
     noteVersion(connection, options.codeVersion);
     const headFile = openHead(files, connection);
+    leaveToOwner(files);
     return ok(assemble({ files, connection, headFile, lock }));
   } catch (error) {
     connection?.close();
@@ -79,7 +86,7 @@ function noteVersion(connection: Connection, version: string | undefined): void 
 function openHead(files: DataFiles, connection: Connection): HeadFile {
   return openHeadFile(files, {
     head: findHead(connection),
-    findHash: (sequence) => findEntry(connection, sequence)?.hash ?? null,
+    findHash: (sequence) => findHash(connection, sequence),
   });
 }
 
@@ -97,6 +104,13 @@ function assemble({ files, connection, headFile, lock }: Parts): SqliteStore {
     ...store,
     ...auditOver(connection, files),
     dataDir: files.directory,
+    countRuns: () => connection.read(() => countRuns(connection)),
+    async archive(request) {
+      const outcome = await archive(connection, files, request);
+      const head = connection.read(() => findHead(connection));
+      if (head !== null) headFile.write(head);
+      return outcome;
+    },
     close() {
       if (isOpen) {
         isOpen = false;

@@ -2,9 +2,12 @@
  * Runs as rows: columns for what is queried, JSON for plan and compiled texts, steps and approvals in tables of their own. Owns
  * the mapping and the inserts; which change may follow which is decided by the callers.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/ids.ts';
-import type { Plan, Strategy } from '../../domain/plan.ts';
-import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
+import { olderExplanation, olderNote } from '../../domain/timeline/older-texts.ts';
+import type { Plan, Strategy } from '../../domain/plan/plan.ts';
+import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
+import type { RunSays } from '../../domain/says/run.ts';
+import type { StepSays } from '../../domain/says/step.ts';
 import type { Connection } from './connection.ts';
 
 interface RunRow {
@@ -22,7 +25,9 @@ interface RunRow {
   readonly expires_at: number;
   readonly started_at: number | null;
   readonly ended_at: number | null;
+  /** Of an older format. */
   readonly explanation: string | null;
+  readonly says: string | null;
   readonly resumes: number;
   readonly code_version: string;
   readonly incident: IncidentId | null;
@@ -37,8 +42,11 @@ interface StepRow {
   readonly started_at: number | null;
   readonly ended_at: number | null;
   readonly exit_code: number | null;
+  /** Of an older format. */
   readonly note: string | null;
+  readonly says: string | null;
   readonly output: string | null;
+  readonly taken_by: string | null;
 }
 
 interface ApprovalRow {
@@ -76,7 +84,7 @@ export function selectRuns(
 export function insertRun(connection: Connection, run: Run): void {
   connection.run(
     `INSERT INTO run (id, cluster, strategy, state, plan, compiled, digest, requested_by, requester_described_as, reason,
-      created_at, expires_at, started_at, ended_at, explanation, resumes, code_version, incident, abort_requested_by)
+      created_at, expires_at, started_at, ended_at, says, resumes, code_version, incident, abort_requested_by)
       VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)`,
     run.id,
     run.cluster,
@@ -92,7 +100,7 @@ export function insertRun(connection: Connection, run: Run): void {
     run.expiresAt,
     run.startedAt,
     run.endedAt,
-    run.explanation,
+    jsonOf(run.explanation),
     run.resumes,
     run.codeVersion,
     run.incident,
@@ -104,8 +112,8 @@ export function insertRun(connection: Connection, run: Run): void {
 
 function insertStep(connection: Connection, run: RunId, ordinal: number, step: StepRecord): void {
   connection.run(
-    `INSERT INTO step (run, ordinal, id, member, state, attempts, started_at, ended_at, exit_code, note, output)
-      VALUES (?,?,?,?,?,?,?,?,?,?,?)`,
+    `INSERT INTO step (run, ordinal, id, member, state, attempts, started_at, ended_at, exit_code, says, output, taken_by)
+      VALUES (?,?,?,?,?,?,?,?,?,?,?,?)`,
     run,
     ordinal,
     step.id,
@@ -115,8 +123,9 @@ function insertStep(connection: Connection, run: RunId, ordinal: number, step: S
     step.startedAt,
     step.endedAt,
     step.exitCode,
-    step.note,
+    jsonOf(step.note),
     step.output,
+    step.takenBy ?? null,
   );
 }
 
@@ -154,7 +163,7 @@ function toRun(connection: Connection, row: RunRow): Run {
     endedAt: row.ended_at,
     approvals: approvals.map(toApproval),
     steps: steps.map(toStep),
-    explanation: row.explanation,
+    explanation: explanationOf(row),
     resumes: row.resumes,
     codeVersion: row.code_version,
     incident: row.incident,
@@ -178,9 +187,24 @@ function toStep(row: StepRow): StepRecord {
     startedAt: row.started_at,
     endedAt: row.ended_at,
     exitCode: row.exit_code,
-    note: row.note,
+    note: noteOf(row),
     output: row.output,
+    ...(row.taken_by === null ? {} : { takenBy: row.taken_by }),
   };
+}
+
+export function jsonOf(says: StepSays | readonly RunSays[] | null): string | null {
+  return says === null ? null : JSON.stringify(says);
+}
+
+function explanationOf({ says, explanation, state }: RunRow): readonly RunSays[] | null {
+  if (says !== null) return fromJson<readonly RunSays[]>(says);
+  return explanation === null ? null : olderExplanation(explanation, state);
+}
+
+function noteOf({ says, note }: StepRow): StepSays | null {
+  if (says !== null) return fromJson<StepSays>(says);
+  return note === null ? null : olderNote(note);
 }
 
 function toApproval(row: ApprovalRow): ApprovalRecord {

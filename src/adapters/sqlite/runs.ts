@@ -2,19 +2,22 @@
  * Drafting runs and changing their state. Each function is the body of one transaction; the caller commits. Owns one active run
  * per cluster, the guard of a state change, and that every change raises the revision of the run's cards.
  */
-import type { ClusterName, MemberName, RunId } from '../../domain/ids.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
-import { expiryEntry } from '../../domain/expiry.ts';
-import { transitionRun } from '../../domain/run-machine.ts';
-import { isEnded, type Run, type RunState } from '../../domain/run.ts';
+import type { ClusterName, MemberName, RunId } from '../../domain/base/ids.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
+import { expiryEntry } from '../../domain/run/expiry.ts';
+import { transitionRun } from '../../domain/run/run-machine.ts';
+import { isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
+import type { RunSays } from '../../domain/says/run.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, Undone } from '../../ports/store.ts';
+import { entryInWords } from '../../words/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { alter, openOrJoin, underIncident } from './incidents.ts';
-import { findRunRow, insertRun, requireRunRow, selectRuns } from './run-rows.ts';
+import { findRunRow, insertRun, jsonOf, requireRunRow, selectRuns } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
-const ACTIVE = `state IN ('drafted','awaiting-approval','approved','running','paused')`;
+/** As the index of the database has it. */
+export const ACTIVE = `state IN (${OPEN_STATES.map((state) => `'${state}'`).join(',')})`;
 
 export function findActive(connection: Connection, cluster: ClusterName): Run | null {
   return selectRuns(connection, `WHERE cluster = ? AND ${ACTIVE}`, cluster)[0] ?? null;
@@ -34,6 +37,33 @@ export function listRuns(connection: Connection, query: Parameters<Store['listRu
   const filter = where.length === 0 ? '' : `WHERE ${where.join(' AND ')}`;
   const tail = `${filter} ORDER BY created_at DESC, ordinal DESC LIMIT ?`;
   return selectRuns(connection, tail, ...values, query.limit ?? -1);
+}
+
+export interface RunCount {
+  readonly strategy: Run['strategy'];
+  readonly state: RunState;
+  readonly count: number;
+}
+
+/** Those that were archived count on: whoever watches a number that only grows takes a smaller one for a new beginning. */
+export function countRuns(connection: Connection): readonly RunCount[] {
+  const sql = `SELECT strategy, state, sum(count) AS count FROM (
+    SELECT strategy, state, 1 AS count FROM run
+    UNION ALL SELECT value ->> 'strategy', value ->> 'state', value ->> 'count'
+      FROM json_each((SELECT value FROM meta WHERE key = 'archived-runs'))) GROUP BY strategy, state`;
+  return connection.select<RunCount>(sql).all();
+}
+
+/** After some were taken out: what is missing of the counts from before is kept. */
+export function keepCounts(connection: Connection, before: readonly RunCount[]): void {
+  const left = connection
+    .select<RunCount>('SELECT strategy, state, count(*) AS count FROM run GROUP BY strategy, state')
+    .all();
+  const leftOf = ({ strategy, state }: RunCount): number =>
+    left.find((one) => one.strategy === strategy && one.state === state)?.count ?? 0;
+  const gone = before.map((one) => ({ ...one, count: one.count - leftOf(one) })).filter(({ count }) => count > 0);
+  const sql = `INSERT INTO meta (key, value) VALUES ('archived-runs', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
+  connection.run(sql, JSON.stringify(gone));
 }
 
 export function draft(connection: Connection, { run, incident, actions, cards, entries }: DraftRun): Result<Run, Run> {
@@ -73,7 +103,7 @@ function markUndone(connection: Connection, { run, explanation, entries }: Undon
 export interface NewState {
   readonly to: RunState;
   readonly at: number;
-  readonly explanation: string | null;
+  readonly explanation: readonly RunSays[] | null;
 }
 
 /** A transition that the run's machine doesn't know is a bug and throws; the first start and the first end stay. */
@@ -83,9 +113,9 @@ export function setState(connection: Connection, run: Run, { to, at, explanation
   const startedAt = run.startedAt ?? (to === 'running' ? at : null);
   const endedAt = run.endedAt ?? (isEnded(to) ? at : null);
   connection.run(
-    'UPDATE run SET state = ?, explanation = ?, started_at = ?, ended_at = ? WHERE id = ?',
+    'UPDATE run SET state = ?, explanation = NULL, says = ?, started_at = ?, ended_at = ? WHERE id = ?',
     to,
-    explanation,
+    jsonOf(explanation),
     startedAt,
     endedAt,
     run.id,
@@ -103,7 +133,7 @@ export function expire(connection: Connection, now: number): readonly Run[] {
 
 export function markExpired(connection: Connection, run: Run, at: number): void {
   setState(connection, run, { to: 'expired', at, explanation: run.explanation });
-  insertEntries(connection, [expiryEntry(run)], at);
+  insertEntries(connection, [entryInWords(expiryEntry(run))], at);
 }
 
 export function markAbort(connection: Connection, input: Parameters<Store['requestAbort']>[0]): Run {

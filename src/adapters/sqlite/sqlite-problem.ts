@@ -1,22 +1,25 @@
 /**
  * What SQLite or the file system refused, as a problem that a person can act on. Owns the mapping from error codes to problem
- * codes, and the sentences; decides nothing about what happens next. Keeps the original error as `cause`.
+ * codes; decides nothing about what happens next. Keeps the original error as `cause`.
  */
-import Database from 'better-sqlite3';
-import type { Problem } from '../../domain/problem.ts';
+import type { Problem } from '../../domain/base/problem.ts';
 import { StoreError } from '../../ports/store.ts';
+import { STORAGE_FAULTS } from '../../words/storage.ts';
+import { DriverError, isSqliteError } from './driver.ts';
 
 /** https://www.sqlite.org/rescode.html, and errno names of Node's file system errors. */
 export function describeStorageError(error: unknown, dataDir: string): Problem {
+  if (error instanceof DriverError) return error.problem;
   const code = errorCode(error);
-  if (code.startsWith('SQLITE_FULL') || code === 'ENOSPC' || code === 'EDQUOT') return fullProblem(dataDir);
+  if (code.startsWith('SQLITE_FULL') || code === 'ENOSPC' || code === 'EDQUOT') {
+    return { code: 'data-full', ...STORAGE_FAULTS.full(dataDir) };
+  }
   if (code.startsWith('SQLITE_CORRUPT') || code.startsWith('SQLITE_NOTADB')) return corruptProblem(dataDir, code);
-  if (isUnwritable(code)) return unwritableProblem(dataDir, code);
-  return {
-    code: 'internal',
-    text: `The database in ${dataDir} answered ${code === '' ? String(error) : code}.`,
-    next: 'Look at the log for the cause, and start Lockstep again once it is gone: what was committed is kept.',
-  };
+  if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED')) {
+    return { code: 'data-busy', ...STORAGE_FAULTS.busy(dataDir) };
+  }
+  if (isUnwritable(code)) return { code: 'data-unwritable', ...STORAGE_FAULTS.unwritable(dataDir, code) };
+  return { code: 'internal', ...STORAGE_FAULTS.other(dataDir, code === '' ? String(error) : code) };
 }
 
 /** Only what a caller may see as "the store is broken"; a bug in our own code passes as it is. */
@@ -25,28 +28,9 @@ export function asStoreError(error: unknown, dataDir: string): unknown {
   return new StoreError(describeStorageError(error, dataDir), { cause: error });
 }
 
-function fullProblem(dataDir: string): Problem {
-  return {
-    code: 'data-full',
-    text: `There is no room left to write in ${dataDir}; the last change was not made.`,
-    next: `Free space on that file system (df -h ${dataDir}), then start Lockstep again.`,
-  };
-}
-
-function unwritableProblem(dataDir: string, detail: string): Problem {
-  return {
-    code: 'data-unwritable',
-    text: `Lockstep can't write in the data directory ${dataDir} (${detail}).`,
-    next: `Give the user who runs Lockstep that directory (ls -ld ${dataDir}), or name another one with --data DIR or LOCKSTEP_DATA.`,
-  };
-}
-
-export function corruptProblem(dataDir: string, detail: string): Problem {
-  return {
-    code: 'data-corrupt',
-    text: `The database in ${dataDir} is damaged or is not one of Lockstep's (${detail}).`,
-    next: `Keep a copy of ${dataDir}, then restore lockstep.db from a backup, or move the directory away to begin with an empty one.`,
-  };
+/** `detail`: null where the database is another program's. */
+export function corruptProblem(dataDir: string, detail: string | null): Problem {
+  return { code: 'data-corrupt', ...STORAGE_FAULTS.corrupt(dataDir, detail) };
 }
 
 function isUnwritable(code: string): boolean {
@@ -56,12 +40,8 @@ function isUnwritable(code: string): boolean {
   );
 }
 
-export function isSqliteError(error: unknown): boolean {
-  return error instanceof Database.SqliteError;
-}
-
 function errorCode(error: unknown): string {
-  if (error instanceof Database.SqliteError) return error.code;
+  if (isSqliteError(error)) return error.code;
   if (error instanceof Error && 'errno' in error && 'code' in error && typeof error.code === 'string') {
     return error.code;
   }

@@ -2,24 +2,25 @@
  * What becomes of a run's steps: the intent before anything is sent, the outcome after. Each function is the body of one
  * transaction. Owns that an intent is only recorded for a run that is running, and that no step takes an unknown way.
  */
-import type { MemberName, RunId } from '../../domain/ids.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
-import { transitionStep } from '../../domain/run-machine.ts';
-import type { Run, StepState } from '../../domain/run.ts';
+import type { MemberName, RunId } from '../../domain/base/ids.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
+import { transitionStep } from '../../domain/run/run-machine.ts';
+import type { Run, RunState, StepState } from '../../domain/run/run.ts';
 import type { StepChange, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
-import { requireRunRow } from './run-rows.ts';
+import { jsonOf, requireRunRow } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
 export function intend(connection: Connection, change: Parameters<Store['recordIntent']>[0]): Result<Run, Run> {
-  const before = requireRunRow(connection, change.run);
-  if (before.state !== 'running') throw new Error(`run ${change.run} is ${before.state}: no step may start`);
-  checkTransition(before, change, 'started');
-  if (before.abortRequestedBy !== null) return err(before);
+  const sql = 'SELECT state, abort_requested_by AS by FROM run WHERE id = ?';
+  const run = connection.select<{ readonly state: RunState; readonly by: string | null }>(sql).get(change.run);
+  if (run?.state !== 'running') throw new Error(`run ${change.run} is ${run?.state ?? 'unknown'}: no step may start`);
+  checkTransition(connection, change, 'started');
+  if (run.by !== null) return err(requireRunRow(connection, change.run));
   connection.run(
     `UPDATE step SET state = 'started', attempts = attempts + 1, started_at = ?, ended_at = NULL, exit_code = NULL,
-      note = NULL, output = NULL WHERE run = ? AND id = ? AND member = ?`,
+      note = NULL, says = NULL, output = NULL, taken_by = NULL WHERE run = ? AND id = ? AND member = ?`,
     change.at,
     change.run,
     change.step,
@@ -29,16 +30,16 @@ export function intend(connection: Connection, change: Parameters<Store['recordI
 }
 
 export function settle(connection: Connection, change: StepChange): Run {
-  const before = requireRunRow(connection, change.run);
-  checkTransition(before, change, change.state);
+  checkTransition(connection, change, change.state);
   connection.run(
-    `UPDATE step SET state = ?, ended_at = ?, exit_code = ?, note = ?, output = ?
+    `UPDATE step SET state = ?, ended_at = ?, exit_code = ?, note = NULL, says = ?, output = ?, taken_by = ?
       WHERE run = ? AND id = ? AND member = ?`,
     change.state,
     change.at,
     change.exitCode,
-    change.note,
+    jsonOf(change.note),
     change.output,
+    change.takenBy ?? null,
     change.run,
     change.step,
     change.member,
@@ -58,10 +59,10 @@ interface StepKey {
   readonly member: MemberName;
 }
 
-function checkTransition(run: Run, key: StepKey, to: StepState): void {
-  const step = run.steps.find((one) => one.id === key.step && one.member === key.member);
-  if (step === undefined) throw new Error(`run ${run.id} has no step ${key.step} on ${key.member}`);
-  const allowed = transitionStep(step.state, to);
-  if (allowed.ok) return;
-  throw new Error(`step ${key.step} on ${key.member} of run ${run.id} can't go from ${step.state} to ${to}`);
+function checkTransition(connection: Connection, { run, step, member }: StepKey, to: StepState): void {
+  const sql = 'SELECT state FROM step WHERE run = ? AND id = ? AND member = ?';
+  const found = connection.select<{ readonly state: StepState }>(sql).get(run, step, member);
+  if (found === undefined) throw new Error(`run ${run} has no step ${step} on ${member}`);
+  if (transitionStep(found.state, to).ok) return;
+  throw new Error(`step ${step} on ${member} of run ${run} can't go from ${found.state} to ${to}`);
 }

@@ -2,7 +2,8 @@
  * The port's methods over one connection: each is one transaction, and after a commit that appended to the timeline the head is
  * noted beside the database. Owns this pairing and the two small tables `delivery` and `meta`.
  */
-import type { Store } from '../../ports/store.ts';
+import { setTimeout } from 'node:timers/promises';
+import { StoreError, type Store } from '../../ports/store.ts';
 import { bumpCard, countBehind, findCardAtMessage, findCardRow, insertCard, listCardsOf, listDue } from './cards.ts';
 import { settleDelivery, settleFailure } from './cards.ts';
 import type { Connection } from './connection.ts';
@@ -12,7 +13,7 @@ import { alter, findIncidentRow, findOpen, listIncidentRows, openOrJoin } from '
 import { findRunRow } from './run-rows.ts';
 import { changeRunState, draft, expire, findActionRow, findActive, listRuns, markAbort } from './runs.ts';
 import { intend, settle } from './steps.ts';
-import { type ChainHead, findEntry, findHead, insertEntries, listEntries } from './timeline.ts';
+import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -57,6 +58,7 @@ export function storeOver(connection: Connection, headFile: HeadFile): Omit<Stor
       ),
     findTimelineEntry: (sequence) => read(() => findEntry(connection, sequence)),
     listTimeline: (query) => read(() => listEntries(connection, query)),
+    countTimeline: (query) => read(() => countEntries(connection, query)),
     timelineHead: () => read(() => findHead(connection)),
 
     addCard: (card) => commit(() => insertCard(connection, card)),
@@ -75,16 +77,33 @@ export function storeOver(connection: Connection, headFile: HeadFile): Omit<Stor
   };
 }
 
+/** How long somebody else's lock is waited for before the caller is told, and between two tries, in ms. */
+const LOCK_WAIT_MS = 5_000;
+const LOCK_PAUSE_MS = 25;
+
 /** A throw becomes a rejection, never an exception at the call. */
 function inPromises(connection: Connection) {
   return {
-    read: async <T>(work: () => T): Promise<T> => connection.read(work),
+    read: <T>(work: () => T): Promise<T> => whenFree(() => connection.read(work)),
     commit: async <T>(work: () => T, after: () => void = () => {}): Promise<T> => {
-      const value = connection.commit(work);
+      const value = await whenFree(() => connection.commit(work));
       after();
       return value;
     },
   };
+}
+
+/** A refused transaction did nothing, so the same work is done again. */
+async function whenFree<T>(work: () => T): Promise<T> {
+  for (let waited = 0; ; waited += LOCK_PAUSE_MS) {
+    try {
+      return work();
+    } catch (error) {
+      const isBusy = error instanceof StoreError && error.problem.code === 'data-busy';
+      if (!isBusy || waited >= LOCK_WAIT_MS) throw error;
+    }
+    await setTimeout(LOCK_PAUSE_MS);
+  }
 }
 
 function claim(connection: Connection, id: string, now: number): boolean {

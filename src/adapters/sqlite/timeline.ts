@@ -2,17 +2,19 @@
  * The timeline in SQLite: appending with the chain's hash inside the caller's transaction, and reading. Owns the table
  * `timeline`; the chain itself is the domain's, the head file is `head-file.ts`.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/ids.ts';
-import type { FindingKind } from '../../domain/finding.ts';
-import { entryHash, GENESIS_HASH } from '../../domain/timeline-chain.ts';
-import { extrasOf } from '../../domain/timeline.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
+import type { FindingKind } from '../../domain/finding/finding.ts';
+import { canonicalJson } from '../../domain/base/canonical.ts';
+import type { EntrySays } from '../../domain/says/entry.ts';
+import { entryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
+import { extrasOf } from '../../domain/timeline/timeline.ts';
 import type {
   MemberState,
   NewTimelineEntry,
   TimelineEntry,
   TimelineExtras,
   TimelineKind,
-} from '../../domain/timeline.ts';
+} from '../../domain/timeline/timeline.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';
 
@@ -34,22 +36,21 @@ interface TimelineRow {
   readonly corrects: number | null;
   readonly state: MemberState | null;
   readonly finding: FindingKind | null;
-  /** Names with commas between them, which no name has. */
+  /** Names with commas between them; one that a name has is `%2C`. */
   readonly members: string | null;
   readonly author: string | null;
   readonly link: string | null;
   /** Numbers with commas between them. */
   readonly includes: string | null;
+  /** Canonical JSON. */
+  readonly says: string | null;
 }
 
-export interface ChainHead {
-  readonly sequence: number;
-  readonly hash: string;
-}
+export type ChainHead = ChainLink;
 
 const INSERT = `INSERT INTO timeline (sequence, happened_at, recorded_at, kind, cluster, run, incident, member, actor, text,
-  evidence, previous_hash, hash, since, corrects, state, finding, members, author, link, includes)
-  VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)`;
+  evidence, previous_hash, hash, since, corrects, state, finding, members, author, link, includes, says)
+  VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)`;
 
 export function findHead(connection: Connection): ChainHead | null {
   return (
@@ -64,7 +65,7 @@ export function insertEntries(
   recordedAt: number,
 ): readonly TimelineEntry[] {
   if (entries.length === 0) return [];
-  let head = findHead(connection) ?? { sequence: 0, hash: GENESIS_HASH };
+  let head = findHead(connection) ?? GENESIS;
   return entries.map((entry) => {
     const added = chain({ ...entry, incident: entry.incident ?? findIncidentOf(connection, entry) }, head, recordedAt);
     insertEntry(connection, added);
@@ -131,10 +132,11 @@ function insertEntry(connection: Connection, entry: TimelineEntry): void {
     entry.corrects ?? null,
     entry.state ?? null,
     entry.finding ?? null,
-    entry.members?.join(',') ?? null,
+    entry.members?.map((name) => name.replace(/[%,]/g, encodeURIComponent)).join(',') ?? null,
     entry.author ?? null,
     entry.link ?? null,
     entry.includes?.join(',') ?? null,
+    entry.says === undefined ? null : canonicalJson(entry.says),
   );
 }
 
@@ -143,27 +145,79 @@ export function findEntry(connection: Connection, sequence: number): TimelineEnt
   return row === undefined ? null : toEntry(row);
 }
 
+/** The entry before the first: where the chain in the database begins. */
+export function archivedLink(connection: Connection): ChainLink {
+  const sql = `SELECT value ->> 'sequence' AS sequence, value ->> 'hash' AS hash FROM meta WHERE key = 'archived'`;
+  return connection.select<ChainLink>(sql).get() ?? GENESIS;
+}
+
+/** From now on the entries up to that one may be deleted. */
+export function markArchived(connection: Connection, { sequence, hash }: ChainLink): void {
+  const sql = `INSERT INTO meta (key, value) VALUES ('archived', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
+  connection.run(sql, JSON.stringify({ sequence, hash }));
+}
+
+export function findFirst(connection: Connection): TimelineEntry | null {
+  const row = connection.select<TimelineRow>('SELECT * FROM timeline ORDER BY sequence LIMIT 1').get();
+  return row === undefined ? null : toEntry(row);
+}
+
+/** Both included. */
+export function listBetween(connection: Connection, first: number, last: number): readonly TimelineEntry[] {
+  const sql = 'SELECT * FROM timeline WHERE sequence BETWEEN ? AND ? ORDER BY sequence';
+  return connection.select<TimelineRow>(sql).all(first, last).map(toEntry);
+}
+
+/** Entries that those from that one on correct, or name as what led to an incident. */
+export function referredTo(connection: Connection, from: number): readonly number[] {
+  const sql = `SELECT corrects, includes FROM timeline WHERE sequence >= ? AND (corrects IS NOT NULL OR includes IS NOT NULL)`;
+  const rows = connection.select<Pick<TimelineRow, 'corrects' | 'includes'>>(sql).all(from);
+  return rows
+    .flatMap(({ corrects, includes }) => [...(corrects === null ? [] : [corrects]), ...numbersOf(includes ?? '')])
+    .filter((sequence) => Number.isSafeInteger(sequence) && sequence > 0);
+}
+
+/** Of the last that was archived, too. */
+export function findHash(connection: Connection, sequence: number): string | null {
+  const link = archivedLink(connection);
+  return link.sequence === sequence ? link.hash : (findEntry(connection, sequence)?.hash ?? null);
+}
+
 /** Oldest first; with a limit, the newest so many. */
 export function listEntries(connection: Connection, query: TimelineQuery): readonly TimelineEntry[] {
-  const where: string[] = [];
-  const values: (string | number)[] = [];
-  if (query.cluster !== undefined) {
-    where.push('cluster = ?');
-    values.push(query.cluster);
-  }
-  if (query.run !== undefined) {
-    where.push('run = ?');
-    values.push(query.run);
-  }
-  if (query.incident !== undefined) {
-    const led = leadUpOf(connection, query.incident);
-    where.push(`(incident = ? OR sequence IN (${led.map(() => '?').join(',')}))`);
-    values.push(query.incident, ...led);
-  }
-  const filter = where.length === 0 ? '' : `WHERE ${where.join(' AND ')}`;
-  const sql = `SELECT * FROM timeline ${filter} ORDER BY sequence DESC LIMIT ?`;
+  const { where, values } = filterOf(connection, query);
+  const sql = `SELECT * FROM timeline ${where} ORDER BY sequence DESC LIMIT ?`;
   const rows = connection.select<TimelineRow>(sql).all(...values, query.limit ?? -1);
   return rows.map(toEntry).reverse();
+}
+
+export function countEntries(connection: Connection, query: Omit<TimelineQuery, 'limit'>): number {
+  const { where, values } = filterOf(connection, query);
+  const sql = `SELECT COUNT(*) AS entries FROM timeline ${where}`;
+  return connection.select<{ readonly entries: number }>(sql).get(...values)?.entries ?? 0;
+}
+
+interface Filter {
+  readonly where: string;
+  readonly values: readonly (string | number | null)[];
+}
+
+function filterOf(connection: Connection, { cluster, run, incident, kind, after, until }: TimelineQuery): Filter {
+  const led = incident === undefined ? [] : leadUpOf(connection, incident);
+  const parts: readonly (readonly [string, ...Filter['values']])[] = [
+    ...(cluster === undefined ? [] : [['cluster IS ?', cluster] as const]),
+    ...(run === undefined ? [] : [['run = ?', run] as const]),
+    ...(incident === undefined
+      ? []
+      : [[`(incident = ? OR sequence IN (${led.map(() => '?').join(',')}))`, incident, ...led] as const]),
+    ...(kind === undefined ? [] : [['kind = ?', kind] as const]),
+    ...(after === undefined ? [] : [['sequence > ?', after] as const]),
+    ...(until === undefined ? [] : [['sequence <= ?', until] as const]),
+  ];
+  return {
+    where: parts.length === 0 ? '' : `WHERE ${parts.map(([clause]) => clause).join(' AND ')}`,
+    values: parts.flatMap(([, ...values]) => values),
+  };
 }
 
 function leadUpOf(connection: Connection, incident: IncidentId): readonly number[] {
@@ -225,6 +279,7 @@ function extrasOfRow(row: TimelineRow): TimelineExtras {
     ...(row.finding == null ? {} : { finding: row.finding }),
     ...(row.members == null ? {} : { members: membersOf(row.members) }),
     ...(row.includes == null ? {} : { includes: numbersOf(row.includes) }),
+    ...(row.says == null ? {} : { says: saysOf(row.says) }),
     ...(row.author == null ? {} : { author: row.author }),
     ...(row.link == null ? {} : { link: row.link }),
   };
@@ -235,7 +290,22 @@ function numbersOf(text: string): readonly number[] {
   return text.split(',').map((each) => (String(Number(each)) === each ? Number(each) : Number.NaN));
 }
 
+/** What was not written so says nothing: a change shows in the hash, and in nothing else. */
+function saysOf(text: string): readonly EntrySays[] {
+  try {
+    const value: unknown = JSON.parse(text);
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
+    return Array.isArray(value) && canonicalJson(value) === text ? (value as EntrySays[]) : [];
+  } catch {
+    return [];
+  }
+}
+
 function membersOf(text: string): readonly MemberName[] {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
-  return (text === '' ? [] : text.split(',')) as MemberName[];
+  return (text === '' ? [] : text.split(',').map(withComma)) as MemberName[];
+}
+
+function withComma(name: string): string {
+  return name.replaceAll('%2C', ',').replaceAll('%25', '%');
 }

@@ -6,7 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { chmod, chown, mkdir, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type Result, err, ok } from '../../domain/result.ts';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { APPEND_FAULTS } from '../../words/ssh/trust.ts';
 import { entriesFor, judgeHostKey, keyTypeOf, knownHostsName, parseKnownHosts } from './known-hosts.ts';
 import { messageOf, propertyOf } from './remote-text.ts';
 
@@ -34,19 +35,18 @@ export async function appendKnownHosts(
   try {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     const before = await readExisting(path);
-    const plan = planLines(path, before?.text ?? '', entries);
+    const plan = planLines(path, before?.bytes ?? Buffer.alloc(0), entries);
     if (!plan.ok) return plan;
     if (plan.value.lines.length > 0) await replace(path, before, plan.value.lines);
     return ok({ added: plan.value.lines.length, alreadyKnown: entries.length - plan.value.lines.length });
   } catch (error) {
-    return err({ kind: 'unwritable', text: `${path} can't be written (${messageOf(error)})` });
+    return err({ kind: 'unwritable', text: APPEND_FAULTS.unwritable(path, messageOf(error)) });
   }
 }
 
 interface Existing {
   /** Where the file really is: a symbolic link stays one. */
   readonly path: string;
-  readonly text: string;
   readonly bytes: Buffer;
   readonly mode: number;
   readonly uid: number;
@@ -58,7 +58,7 @@ async function readExisting(path: string): Promise<Existing | null> {
     const real = await realpath(path);
     const [bytes, stats] = await Promise.all([readFile(real), stat(real)]);
     const { mode, uid, gid } = stats;
-    return { path: real, text: bytes.toString('utf8'), bytes, mode: mode & 0o7777, uid, gid };
+    return { path: real, bytes, mode: mode & 0o7777, uid, gid };
   } catch (error) {
     if (propertyOf(error, 'code') === 'ENOENT') return null;
     throw error;
@@ -67,23 +67,24 @@ async function readExisting(path: string): Promise<Existing | null> {
 
 function planLines(
   path: string,
-  text: string,
+  bytes: Buffer,
   entries: readonly NewKnownHost[],
 ): Result<{ readonly lines: readonly string[] }, AppendRefusal> {
-  const known = parseKnownHosts(text);
+  // ssh reads no UTF-16, and half a file of each would be read by nobody.
+  if (bytes.includes(0)) return err({ kind: 'unwritable', text: APPEND_FAULTS.utf16(path) });
+  const known = parseKnownHosts(bytes);
   const lines = new Set<string>();
   for (const { host, port, key } of entries) {
     const name = knownHostsName(host, port);
     const type = keyTypeOf(key);
     // What is written is read back by others as one line: nothing but a plain name may come into it.
     if (type === undefined || !/^[\w.:%[\]-]+$/.test(name))
-      return err({ kind: 'unwritable', text: `not a host and key that known_hosts can hold: ${JSON.stringify(name)}` });
+      return err({ kind: 'unwritable', text: APPEND_FAULTS.noName(name) });
     const verdict = judgeHostKey(entriesFor(known, host, port), key);
     if (verdict.kind === 'known') continue;
     if (verdict.kind !== 'unknown') {
-      const what = verdict.kind === 'changed' ? `has another ${type} key` : 'revokes this key';
-      const next = `If the host was really reinstalled, run ssh-keygen -R '${name}' -f '${path}' first.`;
-      return err({ kind: 'conflict', host, port, text: `${path}:${verdict.line} ${what} for ${name}. ${next}` });
+      const other = verdict.kind === 'changed' ? type : null;
+      return err({ kind: 'conflict', host, port, text: APPEND_FAULTS.conflict(path, verdict.line, name, other) });
     }
     lines.add(`${name} ${type} ${key.toString('base64')}\n`);
   }

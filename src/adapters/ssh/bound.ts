@@ -2,6 +2,7 @@
  * Bounds a piece of work in time and by a life above it. Owns the one way in which work is told to stop here: a signal with a
  * reason. Holds no timer of its own; time comes from the `Timers` port.
  */
+import { setMaxListeners } from 'node:events';
 import type { Timers } from '../../ports/system.ts';
 
 /** Why work was told to stop: its own time was up, or the transport is closing. */
@@ -19,6 +20,8 @@ export async function withBound<T>(
   outer: AbortSignal,
   body: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
+  // One listener for each piece of work under way, removed with it: with 128 members that is no leak.
+  setMaxListeners(0, outer);
   const inner = new AbortController();
   const done = new AbortController();
   const stop = (): void => inner.abort(outer.reason);

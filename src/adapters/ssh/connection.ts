@@ -8,8 +8,10 @@
  */
 import type { Duplex } from 'node:stream';
 import { NodeSSH } from 'node-ssh';
-import type { Client } from 'ssh2';
-import { type Result, err, ok } from '../../domain/result.ts';
+import type { AuthenticationType, AuthHandlerMiddleware, AnyAuthMethod, Client } from 'ssh2';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { CONNECT_FAULTS, connectionFailedWords, lossWords } from '../../words/ssh/connect.ts';
+import { LOGIN_FAULTS } from '../../words/ssh/login.ts';
 import { algorithmsWith } from './algorithms.ts';
 import { orStopped } from './bound.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
@@ -48,15 +50,19 @@ export async function logIn(
   signal: AbortSignal,
 ): Promise<Result<Connection, ConnectFailure>> {
   const ssh = new NodeSSH();
+  const heard: Heard = { hostKeyTypes: [], furtherFactors: null };
   const attempt = ssh.connect({
     sock: stream,
     username: settings.username,
-    authHandler: settings.credentials.methodsFor(settings.username),
+    authHandler: offerInTurn(settings.credentials.methodsFor(settings.username), heard),
     algorithms: algorithmsWith(settings.check.algorithms),
     hostVerifier: (key: Buffer) => settings.check.verify(key),
     keepaliveInterval: settings.keepaliveMs,
     keepaliveCountMax: KEEPALIVE_COUNT,
     readyTimeout: 0,
+    debug: (line) => {
+      heard.hostKeyTypes = hostKeyTypesIn(line) ?? heard.hostKeyTypes;
+    },
   });
   const client = ssh.connection;
   if (client === null)
@@ -69,8 +75,32 @@ export async function logIn(
     return err(unreachable('stopped'));
   } catch (error) {
     connection.destroy();
-    return err(describeFailure(error, settings));
+    return err(describeFailure(error, settings, heard));
   }
+}
+
+/** What the server said on the way, for the words of a failure. */
+interface Heard {
+  /** Signature algorithms for its host keys. */
+  hostKeyTypes: readonly string[];
+  /** It took a key and wants these besides. */
+  furtherFactors: readonly string[] | null;
+}
+
+/** The algorithms that a server has host keys for, in a line of ssh2's own log: it gives them nowhere else. Null in other lines. */
+export function hostKeyTypesIn(line: string): readonly string[] | null {
+  return /^Handshake: \(remote\) Host key format: (.*)$/.exec(line)?.[1]?.split(',') ?? null;
+}
+
+function offerInTurn(methods: readonly AnyAuthMethod[], heard: Heard): AuthHandlerMiddleware {
+  const left = [...methods];
+  return (wanted, isPartial, next) => {
+    if (isPartial) heard.furtherFactors = wanted;
+    const method = isPartial ? undefined : left.shift();
+    // ssh2 ends the login at `false`, which its types don't know.
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+    next(method ?? (false as unknown as AuthenticationType));
+  };
 }
 
 /**
@@ -95,7 +125,7 @@ function watch(client: Client, stream: Duplex): Connection {
   let closed = false;
   const listeners = new Set<(why: string) => void>();
   client.on('close', () => {
-    gone('the connection was closed');
+    gone(lossWords('closed'));
     closed = true;
     spread();
   });
@@ -104,7 +134,7 @@ function watch(client: Client, stream: Duplex): Connection {
     queueMicrotask(() => {
       const told = [...listeners];
       listeners.clear();
-      for (const tell of told) tell(reason ?? 'the connection was closed');
+      for (const tell of told) tell(reason ?? lossWords('closed'));
     });
   const whenClosed = (tell: (why: string) => void): (() => void) => {
     listeners.add(tell);
@@ -112,38 +142,40 @@ function watch(client: Client, stream: Duplex): Connection {
     return () => listeners.delete(tell);
   };
   client.on('error', (error: Error) => gone(describeLoss(error)));
-  client.on('end', () => gone('the server ended the connection'));
-  return { client, isOpen: () => open, whenClosed, destroy: () => gone('closed by Lockstep') };
+  client.on('end', () => gone(lossWords('ended')));
+  return { client, isOpen: () => open, whenClosed, destroy: () => gone(lossWords('ours')) };
 }
 
 function describeLoss(error: Error): string {
   const code = propertyOf(error, 'code');
-  if (code === 'ECONNRESET') return 'the connection was reset';
-  if (propertyOf(error, 'level') === 'client-timeout') return 'the server stopped answering (keepalive)';
-  return `the connection failed (${messageOf(error)})`;
+  if (code === 'ECONNRESET') return lossWords('reset');
+  if (propertyOf(error, 'level') === 'client-timeout') return lossWords('keepalive');
+  return connectionFailedWords(messageOf(error));
 }
 
-function describeFailure(error: unknown, settings: LoginSettings): ConnectFailure {
+/** What ssh2 says of a loss. */
+const NO_RESPONSE = 'No response from server';
+const LOST_EARLY = 'Connection lost before handshake';
+
+function describeFailure(error: unknown, settings: LoginSettings, heard: Heard): ConnectFailure {
   const { check, label } = settings;
   const refusal = check.refusal();
   if (refusal !== null) return refusal;
   const message = messageOf(error);
-  if (message.includes('no matching host key format')) return check.noSharedType();
+  if (message.includes('no matching host key format')) return check.noSharedType(heard.hostKeyTypes);
   const level = propertyOf(error, 'level');
-  if (level === 'agent')
-    return authFailed(
-      `The agent can't be used for ${label} (${message}). Check that ssh-agent runs and holds the key (ssh-add -l).`,
-    );
+  if (level === 'agent') return authFailed(LOGIN_FAULTS.agent(label, message));
+  if (heard.furtherFactors !== null) return wantsMore(settings, heard.furtherFactors);
   if (level === 'client-authentication' || /authentication failures/i.test(message)) return refusedLogin(settings);
-  if (message === 'No response from server')
-    return unreachable(`${label} closed the connection before the login was complete`);
-  return unreachable(`the SSH handshake with ${label} failed (${message})`);
+  if (message === NO_RESPONSE) return unreachable(CONNECT_FAULTS.closedEarly(label));
+  return unreachable(CONNECT_FAULTS.handshake(label, message, message === LOST_EARLY));
+}
+
+/** The key is right; a machine can't give what a person has. */
+function wantsMore({ username, label }: LoginSettings, factors: readonly string[]): ConnectFailure {
+  return authFailed(LOGIN_FAULTS.moreFactors(label, username, factors.map(messageOf)));
 }
 
 function refusedLogin({ username, credentials, label }: LoginSettings): ConnectFailure {
-  const next =
-    credentials.keyPath === null
-      ? 'Load the right key with ssh-add.'
-      : `Add its public half to ~${username}/.ssh/authorized_keys there.`;
-  return authFailed(`${label} refused ${credentials.description} for user ${username}. ${next}`);
+  return authFailed(LOGIN_FAULTS.refused(label, username, credentials));
 }

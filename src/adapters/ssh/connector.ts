@@ -3,10 +3,11 @@
  * the bound on connecting and what is said when it is over; keeps no connection but the bastion's.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/cluster.ts';
-import { type Result, err } from '../../domain/result.ts';
+import type { SshSettings } from '../../domain/facts/cluster.ts';
+import { type Result, err } from '../../domain/base/result.ts';
 import type { Timers } from '../../ports/system.ts';
 import type { Target } from '../../ports/transport.ts';
+import { CONNECT_FAULTS, JUMP_FAULTS } from '../../words/ssh/connect.ts';
 import { orStopped, stopReasonOf, withBound } from './bound.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import { type Connection, type LoginSettings, logIn } from './connection.ts';
@@ -56,14 +57,14 @@ export function createConnector(options: ConnectorOptions): Connector {
         const stream = await way(signal);
         const result = stream.ok ? await handshake(stream.value, login.value, inSlot, signal) : stream;
         if (result.ok || stopReasonOf(signal) !== 'expired') return result;
-        return err(unreachable(`${silence(stream, endpoint)} within ${ssh.timeoutMs} ms`));
+        return err(unreachable(CONNECT_FAULTS.within(silence(stream, endpoint), ssh.timeoutMs)));
       },
     );
   }
 
   const jumps = createJumpPool((jump, ssh) => {
     const { host, port, user } = jump;
-    const endpoint = { host, port, label: `the jump host ${host}:${port}`, username: user };
+    const endpoint = { host, port, label: JUMP_FAULTS.label(jump), username: user };
     return reach(endpoint, ssh, (signal) => straight(jump, signal), life);
   });
 
@@ -84,9 +85,11 @@ export function createConnector(options: ConnectorOptions): Connector {
 
 /** Who was silent when the time for connecting was over. */
 function silence(stream: Result<Duplex, ConnectFailure>, endpoint: Endpoint): string {
-  if (stream.ok) return `no answer to the SSH handshake from ${endpoint.label}`;
+  if (stream.ok) return CONNECT_FAULTS.noHandshake(endpoint.label);
   const { error } = stream;
-  return error.kind === 'unreachable' && error.reason !== 'stopped' ? error.reason : `no answer from ${endpoint.label}`;
+  return error.kind === 'unreachable' && error.reason !== 'stopped'
+    ? error.reason
+    : CONNECT_FAULTS.noAnswer(endpoint.label);
 }
 
 async function straight(to: Address, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
@@ -101,9 +104,7 @@ async function handshake(
   signal: AbortSignal,
 ): Promise<Result<Connection, ConnectFailure>> {
   const attempt = inSlot(async () =>
-    stream.destroyed
-      ? err(unreachable(`${login.label} closed the connection before the handshake`))
-      : await logIn(stream, login, signal),
+    stream.destroyed ? err(unreachable(CONNECT_FAULTS.closedBefore(login.label))) : await logIn(stream, login, signal),
   );
   const result = await orStopped(attempt, signal);
   if (result === undefined) stream.destroy();

@@ -2,19 +2,19 @@
  * Turns the configured key or agent into what the login offers. Owns the refusals that OpenSSH makes too (a key that others
  * can read, a key with a passphrase and nobody to type it), each with the next step. A parsed key is kept per file.
  */
-import ssh2, { type AuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { SshSettings } from '../../domain/cluster.ts';
-import { type Result, err, ok } from '../../domain/result.ts';
+import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import type { SshSettings } from '../../domain/facts/cluster.ts';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { LOGIN_FAULTS } from '../../words/ssh/login.ts';
 import { type ConnectFailure, authFailed } from './connect-failure.ts';
+import { parsePrivateKey } from './private-key.ts';
 import { messageOf, propertyOf } from './remote-text.ts';
 import { type FileContent, createCachedReader } from './stat-cache.ts';
 
 export interface Credentials {
   /** Login methods for one user, in the order in which they are tried. Never `none`: it would cost a round trip. */
-  methodsFor(username: string): AuthMethod[];
-  /** What is offered, for the text of a refused login. */
-  readonly description: string;
+  methodsFor(username: string): AnyAuthMethod[];
   /** Path of the key, or null for an agent. */
   readonly keyPath: string | null;
 }
@@ -25,21 +25,15 @@ type KeyFile =
   | { readonly kind: 'usable'; readonly key: ParsedKey }
   | { readonly kind: 'too-open'; readonly mode: string }
   | { readonly kind: 'passphrase' }
-  | { readonly kind: 'unusable'; readonly reason: string };
+  | { readonly kind: 'unusable'; readonly reason: string | null };
 
 /** `agentSocket` is the path in SSH_AUTH_SOCK, or null. */
 export function createCredentialsLoader(agentSocket: string | null): LoadCredentials {
   const readKey = createCachedReader(parseKeyFile);
   return async (ssh) => {
     if (ssh.keyPath !== null) return keyCredentials(ssh.keyPath, readKey);
-    if (!ssh.agent)
-      return err(authFailed('Neither a key nor the agent is configured. Set ssh.key, or ssh.agent: true.'));
-    if (agentSocket === null || agentSocket === '')
-      return err(
-        authFailed(
-          'ssh.agent is true, but no agent is reachable: SSH_AUTH_SOCK is not set. Start ssh-agent, or set ssh.key.',
-        ),
-      );
+    if (!ssh.agent) return err(authFailed(LOGIN_FAULTS.none()));
+    if (agentSocket === null || agentSocket === '') return err(authFailed(LOGIN_FAULTS.noAgent()));
     return ok(agentCredentials(agentSocket));
   };
 }
@@ -48,7 +42,6 @@ function agentCredentials(agentSocket: string): Credentials {
   const agent = ssh2.createAgent(agentSocket);
   return {
     methodsFor: (username) => [{ type: 'agent', username, agent } satisfies AgentAuthMethod],
-    description: 'the keys of the agent',
     keyPath: null,
   };
 }
@@ -68,27 +61,15 @@ async function keyCredentials(
       const { key } = file;
       return ok({
         methodsFor: (username) => [{ type: 'publickey', username, key } satisfies PublicKeyAuthMethod],
-        description: `the key ${path}`,
         keyPath: path,
       });
     }
     case 'too-open':
-      return err(
-        authFailed(
-          `The key ${path} is open to others (mode ${file.mode}), so it is not used. Run chmod 600 '${path}'.`,
-        ),
-      );
+      return err(authFailed(LOGIN_FAULTS.openKey(path, file.mode)));
     case 'passphrase':
-      return err(
-        authFailed(
-          `The key ${path} has a passphrase, and nobody is there to type it. Load it with ssh-add and set ssh.agent: true, ` +
-            `or use a key without a passphrase (ssh-keygen -p -f '${path}').`,
-        ),
-      );
+      return err(authFailed(LOGIN_FAULTS.lockedKey(path)));
     case 'unusable':
-      return err(
-        authFailed(`${path} is not a usable private key (${file.reason}). Make one with ssh-keygen -t ed25519.`),
-      );
+      return err(authFailed(LOGIN_FAULTS.unusableKey(path, file.reason)));
     default:
       return assertNever(file);
   }
@@ -96,22 +77,19 @@ async function keyCredentials(
 
 function unreadableKeyText(path: string, error: unknown): string {
   const code = propertyOf(error, 'code');
-  if (code === 'ENOENT')
-    return `The key ${path} does not exist. Make one with ssh-keygen -t ed25519 -f '${path}', or correct ssh.key.`;
-  if (code === 'EACCES') return `The key ${path} can't be read by this user. Correct its owner and mode (600).`;
-  return `The key ${path} can't be read (${messageOf(error)}).`;
+  if (code === 'ENOENT') return LOGIN_FAULTS.noKey(path);
+  return code === 'EACCES' ? LOGIN_FAULTS.forbiddenKey(path) : LOGIN_FAULTS.unreadKey(path, messageOf(error));
 }
 
 function parseKeyFile(content: FileContent): KeyFile {
   // As OpenSSH does: only for a file of ours; one that belongs to another user is that user's decision.
   const ours = content.uid === process.getuid?.();
   if (ours && (content.mode & 0o077) !== 0) return { kind: 'too-open', mode: `0${(content.mode & 0o777).toString(8)}` };
-  const parsed = ssh2.utils.parseKey(content.bytes);
-  if (parsed instanceof Error)
-    return /passphrase|encrypted/i.test(parsed.message)
+  const key = parsePrivateKey(content.bytes);
+  if (key instanceof Error)
+    return /passphrase|encrypted/i.test(key.message)
       ? { kind: 'passphrase' }
-      : { kind: 'unusable', reason: messageOf(parsed) };
-  const key: ParsedKey | undefined = Array.isArray(parsed) ? (parsed as ParsedKey[])[0] : parsed;
-  if (key === undefined || !key.isPrivateKey()) return { kind: 'unusable', reason: 'it holds no private key' };
+      : { kind: 'unusable', reason: messageOf(key) };
+  if (!key.isPrivateKey()) return { kind: 'unusable', reason: null };
   return { kind: 'usable', key };
 }

@@ -4,11 +4,13 @@
  */
 import type { Duplex } from 'node:stream';
 import ssh2, { type ServerHostKeyAlgorithm } from 'ssh2';
-import type { SshSettings } from '../../domain/cluster.ts';
+import type { SshSettings } from '../../domain/facts/cluster.ts';
 import type { Timers } from '../../ports/system.ts';
+import { CONNECT_FAULTS } from '../../words/ssh/connect.ts';
 import { HOST_KEY_ALGORITHMS, algorithmsWith } from './algorithms.ts';
 import { orStopped, stopReasonOf, withBound } from './bound.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
+import { hostKeyTypesIn } from './connection.ts';
 import { type Connector, createConnector } from './connector.ts';
 import { fingerprintOf, keyTypeOf } from './known-hosts.ts';
 import { messageOf } from './remote-text.ts';
@@ -40,8 +42,17 @@ export interface ScanOptions {
   readonly agentSocket?: string | null;
 }
 
-/** Resolves, never rejects. One short connection for each key type, all at once. */
-export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Promise<ScanResult> {
+export interface HostKeyScanner {
+  /** Resolves, never rejects. Ends early at a key of which `isKnown` says so: the host is the right one, and no question is left. */
+  scan(target: ScanTarget, isKnown?: (key: Buffer) => boolean): Promise<ScanResult>;
+  close(): void;
+}
+
+/**
+ * All hosts behind a bastion are asked over one connection to it. A host is asked for one key after the other, and only for those that
+ * it has: each question is a connection without a login, and OpenSSH shuts out an address that makes many.
+ */
+export function createHostKeyScanner(options: ScanOptions): HostKeyScanner {
   const life = new AbortController();
   const connector = createConnector({
     timers: options.timers,
@@ -50,60 +61,97 @@ export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Pr
     maxConcurrentConnects: 16,
     life: life.signal,
   });
+  return {
+    scan: (target, isKnown = () => false) =>
+      withBound(options.timers, target.ssh.timeoutMs, life.signal, (signal) =>
+        askInTurn({ connector, target, signal, isKnown }),
+      ),
+    close() {
+      life.abort('closed');
+      connector.close();
+    },
+  };
+}
+
+/** For one host. */
+export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Promise<ScanResult> {
+  const scanner = createHostKeyScanner(options);
   try {
-    return await withBound(options.timers, target.ssh.timeoutMs, life.signal, async (signal) => {
-      const types = [...HOST_KEY_ALGORITHMS.values()];
-      const answers = await Promise.all(types.map((type) => presentedKey(connector, target, [...type], signal)));
-      const keys = answers.filter((answer): answer is PresentedHostKey => answer !== null && !('kind' in answer));
-      if (keys.length > 0) return { kind: 'scanned', keys };
-      const failure = answers.find((answer): answer is ConnectFailure => answer !== null && 'kind' in answer);
-      return { kind: 'failed', failure: failure ?? silent(target, signal) };
-    });
+    return await scanner.scan(target);
   } finally {
-    life.abort('closed');
-    connector.close();
+    scanner.close();
   }
 }
 
-function silent(target: ScanTarget, signal: AbortSignal): ConnectFailure {
-  return stopReasonOf(signal) === null
-    ? unreachable(
-        `${target.label} (${target.host}:${target.port}) offers no host key of a type that Lockstep can verify`,
-      )
-    : unreachable(`no answer from ${target.label} (${target.host}:${target.port}) within ${target.ssh.timeoutMs} ms`);
+interface Question {
+  readonly connector: Connector;
+  readonly target: ScanTarget;
+  readonly signal: AbortSignal;
+  readonly isKnown: (key: Buffer) => boolean;
 }
 
-/** The host's key of one type; null when it has none, or when time was up. */
+async function askInTurn({ connector, target, signal, isKnown }: Question): Promise<ScanResult> {
+  const keys: PresentedHostKey[] = [];
+  let offered: readonly string[] | null = null;
+  for (const type of HOST_KEY_ALGORITHMS.values()) {
+    if (offered !== null && !type.some((algorithm) => offered?.includes(algorithm))) continue;
+    const answer = await presentedKey(connector, target, [...type], signal);
+    if (answer === null) break;
+    if ('failure' in answer) {
+      if (keys.length === 0) return { kind: 'failed', failure: answer.failure };
+      break;
+    }
+    offered = answer.offered;
+    if (answer.key === null) continue;
+    keys.push(answer.key);
+    if (isKnown(answer.key.key)) break;
+  }
+  return keys.length > 0 ? { kind: 'scanned', keys } : { kind: 'failed', failure: silent(target, signal) };
+}
+
+function silent(target: ScanTarget, signal: AbortSignal): ConnectFailure {
+  const label = `${target.label} (${target.host}:${target.port})`;
+  return unreachable(
+    stopReasonOf(signal) === null
+      ? CONNECT_FAULTS.noKeyType(label)
+      : CONNECT_FAULTS.within(CONNECT_FAULTS.noAnswer(label), target.ssh.timeoutMs),
+  );
+}
+
+type Answer =
+  /** `key`: null when the host has none of that type. `offered`: the algorithms that it has keys for. */
+  { readonly key: PresentedHostKey | null; readonly offered: readonly string[] } | { readonly failure: ConnectFailure };
+
+/** The host's key of one type; null when time was up. */
 async function presentedKey(
   connector: Connector,
   target: ScanTarget,
   type: ServerHostKeyAlgorithm[],
   signal: AbortSignal,
-): Promise<PresentedHostKey | ConnectFailure | null> {
+): Promise<Answer | null> {
   const stream = await connector.openStream(target, target.ssh, signal);
-  if (!stream.ok) return stopReasonOf(signal) === null ? stream.error : null;
+  if (!stream.ok) return stopReasonOf(signal) === null ? { failure: stream.error } : null;
   const key = await orStopped(handshakeOnly(stream.value, type), signal);
   stream.value.destroy();
   return key ?? null;
 }
 
-function handshakeOnly(
-  stream: Duplex,
-  type: ServerHostKeyAlgorithm[],
-): Promise<PresentedHostKey | ConnectFailure | null> {
+function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<Answer> {
   return new Promise((resolve) => {
     const client = new ssh2.Client();
     let presented: Buffer | null = null;
+    let offered: readonly string[] = [];
+    const fail = (reason: string): void => resolve({ failure: unreachable(reason) });
     client.on('error', (error: Error) => {
-      const none = error.message.includes('no matching host key format');
-      resolve(none ? null : unreachable(`the SSH handshake failed (${messageOf(error)})`));
+      if (error.message.includes('no matching host key format')) resolve({ key: null, offered });
+      else fail(CONNECT_FAULTS.handshake(null, messageOf(error), true));
     });
-    client.on('close', () => resolve(unreachable('the connection was closed during the SSH handshake')));
+    client.on('close', () => fail(CONNECT_FAULTS.closedDuring()));
     // Comes after the host's signature was verified, and before any login.
     client.on('handshake', () => {
       const keyType = presented === null ? undefined : keyTypeOf(presented);
-      if (presented === null || keyType === undefined) resolve(unreachable('the host presented no key'));
-      else resolve({ keyType, key: presented, fingerprint: fingerprintOf(presented) });
+      if (presented === null || keyType === undefined) fail(CONNECT_FAULTS.noKey());
+      else resolve({ key: { keyType, key: presented, fingerprint: fingerprintOf(presented) }, offered });
       stream.destroy();
     });
     client.connect({
@@ -112,6 +160,9 @@ function handshakeOnly(
       authHandler: [],
       algorithms: algorithmsWith(type),
       readyTimeout: 0,
+      debug: (line) => {
+        offered = hostKeyTypesIn(line) ?? offered;
+      },
       hostVerifier: (key: Buffer) => {
         presented = Buffer.from(key);
         return true;

@@ -3,8 +3,9 @@
  * connection would. Its host key is checked like a member's, against the same file.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/cluster.ts';
-import { type Result, err, ok } from '../../domain/result.ts';
+import type { SshSettings } from '../../domain/facts/cluster.ts';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { CONNECT_FAULTS, JUMP_FAULTS } from '../../words/ssh/connect.ts';
 import { orStopped } from './bound.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { Connection } from './connection.ts';
@@ -22,10 +23,9 @@ const JUMP = /^(?:([^@\s]+)@)?(?:\[([0-9A-Fa-f:.%]+)\]|([^:@\s[\]]+))(?::([0-9]{
 export function parseJump(text: string, defaultUser: string): Result<JumpHost, string> {
   const match = JUMP.exec(text);
   const host = match?.[2] ?? match?.[3];
-  if (match === null || host === undefined)
-    return err(`not a jump host: ${JSON.stringify(text)} (want [user@]host[:port])`);
+  if (match === null || host === undefined) return err(JUMP_FAULTS.form(text));
   const port = match[4] === undefined ? 22 : Number(match[4]);
-  if (port < 1 || port > 65_535) return err(`not a port in the jump host: ${JSON.stringify(text)}`);
+  if (port < 1 || port > 65_535) return err(JUMP_FAULTS.port(text));
   return ok({ user: match[1] ?? defaultUser, host, port });
 }
 
@@ -75,15 +75,11 @@ export function createJumpPool(connect: ConnectJump): JumpPool {
       const jump = parseJump(ssh.jump ?? '', ssh.user);
       if (!jump.ok) return err(unreachable(jump.error));
       const reached = await orStopped(shared(jump.value, ssh), signal);
-      if (reached === undefined)
-        return err(unreachable(`no answer from the jump host ${jump.value.host}:${jump.value.port}`));
+      if (reached === undefined) return err(unreachable(CONNECT_FAULTS.noAnswer(JUMP_FAULTS.label(jump.value))));
       if (!reached.ok) return reached;
       const stream = await orStopped(forward(reached.value, to), signal);
-      if (stream === undefined)
-        return err(unreachable(`the jump host ${jump.value.host} did not reach ${to.host}:${to.port} in time`));
-      return stream.ok
-        ? stream
-        : err(unreachable(`the jump host ${jump.value.host} can't reach ${to.host}:${to.port} (${stream.error})`));
+      if (stream === undefined) return err(unreachable(JUMP_FAULTS.late(jump.value.host, to)));
+      return stream.ok ? stream : err(unreachable(JUMP_FAULTS.failed(jump.value.host, to, stream.error)));
     },
     close: () => {
       ended = true;

@@ -4,6 +4,7 @@
  * `append-known-hosts.ts` writes). Certificate authorities are not supported: their lines never vouch for a plain key.
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { readTextFile } from '../../domain/base/text-file.ts';
 
 type KnownHostsMarker = 'revoked' | 'cert-authority';
 
@@ -20,8 +21,8 @@ export interface KnownHostsEntry {
 
 export interface KnownHosts {
   readonly entries: readonly KnownHostsEntry[];
-  /** Lines that are neither blank, nor comment, nor a valid entry. They vouch for nothing. */
-  readonly malformed: number;
+  /** Lines that are neither blank, nor comment, nor a valid entry, such as half a key. They vouch for nothing. */
+  readonly malformed: readonly Pick<KnownHostsEntry, 'line' | 'names'>[];
 }
 
 export type HostKeyVerdict =
@@ -34,14 +35,14 @@ export type HostKeyVerdict =
 const HASH_MAGIC = '|1|';
 const BASE64 = /^[A-Za-z0-9+/]+={0,2}$/;
 
-export function parseKnownHosts(text: string): KnownHosts {
+export function parseKnownHosts(bytes: Uint8Array): KnownHosts {
   const entries: KnownHostsEntry[] = [];
-  let malformed = 0;
-  for (const [index, raw] of text.split('\n').entries()) {
-    const line = raw.replace(/\r$/, '').replace(/^[ \t]+/, '');
+  const malformed: Pick<KnownHostsEntry, 'line' | 'names'>[] = [];
+  for (const [index, raw] of readTextFile(bytes).text.split('\n').entries()) {
+    const line = raw.replace(/^[ \t]+/, '');
     if (line === '' || line.startsWith('#')) continue;
     const entry = parseEntry(line, index + 1);
-    if (entry === undefined) malformed += 1;
+    if (entry === undefined) malformed.push({ line: index + 1, names: /^(?:@\S+[ \t]+)?(\S*)/.exec(line)?.[1] ?? '' });
     else entries.push(entry);
   }
   return { entries, malformed };
@@ -60,7 +61,14 @@ function parseEntry(line: string, number: number): KnownHostsEntry | undefined {
   if (names === undefined || names === '' || keyType === undefined || encoded === undefined) return undefined;
   if (!BASE64.test(encoded)) return undefined;
   const key = Buffer.from(encoded, 'base64');
-  return keyTypeOf(key) === keyType ? { line: number, marker, names, keyType, key } : undefined;
+  return keyTypeOf(key) === keyType && isWhole(key) ? { line: number, marker, names, keyType, key } : undefined;
+}
+
+/** A key is a row of fields, each behind its length, up to its end (RFC 4253, 6.6). A mail program may have cut it. */
+function isWhole(key: Buffer): boolean {
+  let at = 0;
+  while (at + 4 <= key.length) at += 4 + key.readUInt32BE(at);
+  return at === key.length;
 }
 
 /** The type name inside a wire-format public key, or undefined when it isn't one. */
@@ -79,7 +87,7 @@ export function knownHostsName(host: string, port: number): string {
 }
 
 /** Whether an entry speaks about `name` (as `knownHostsName` gives it). A negated pattern that matches excludes the whole line. */
-function matchesEntry(entry: KnownHostsEntry, name: string): boolean {
+function matchesEntry(entry: Pick<KnownHostsEntry, 'names'>, name: string): boolean {
   if (entry.names.startsWith('|')) return matchesHashed(entry.names, name);
   let matched = false;
   for (const pattern of entry.names.split(',')) {
@@ -125,10 +133,62 @@ function matchesPattern(pattern: string, name: string): boolean {
   return p === pattern.length;
 }
 
+/** The first line that speaks about this host and can't be read, or null. */
+export function malformedFor(known: KnownHosts, host: string, port: number): number | null {
+  const name = knownHostsName(host, port);
+  return known.malformed.find((entry) => matchesEntry(entry, name))?.line ?? null;
+}
+
 /** Entries about one host, in file order. */
 export function entriesFor(known: KnownHosts, host: string, port: number): readonly KnownHostsEntry[] {
   const name = knownHostsName(host, port);
-  return known.entries.filter((entry) => matchesEntry(entry, name));
+  const index = indexOf(known);
+  const asked = index.asked.get(name);
+  if (asked !== undefined) return asked;
+  const isOf = (entry: KnownHostsEntry): boolean => matchesEntry(entry, name);
+  const hashed = [...index.hashed].filter(isOf);
+  // It is the hash of one name, and so of no other host.
+  for (const entry of hashed) index.hashed.delete(entry);
+  const found = [...(index.named.get(name) ?? []), ...index.patterns.filter(isOf), ...hashed];
+  found.sort((a, b) => a.line - b.line);
+  index.asked.set(name, found);
+  return found;
+}
+
+/** Every line read for every member is, with thousands of both, what a start spends its time on. */
+interface Index {
+  /** Lines with plain names alone, under each of them. */
+  readonly named: ReadonlyMap<string, readonly KnownHostsEntry[]>;
+  readonly patterns: readonly KnownHostsEntry[];
+  /** Those of which nobody has found out yet whose they are. */
+  readonly hashed: Set<KnownHostsEntry>;
+  readonly asked: Map<string, readonly KnownHostsEntry[]>;
+}
+
+const indexes = new WeakMap<KnownHosts, Index>();
+
+function indexOf(known: KnownHosts): Index {
+  const made = indexes.get(known);
+  if (made !== undefined) return made;
+  const named = new Map<string, KnownHostsEntry[]>();
+  const isHashed = ({ names }: KnownHostsEntry): boolean => names.startsWith('|');
+  const isPattern = (entry: KnownHostsEntry): boolean => !isHashed(entry) && /[*?!]/.test(entry.names);
+  for (const entry of known.entries) {
+    if (isHashed(entry) || isPattern(entry)) continue;
+    for (const name of new Set(entry.names.toLowerCase().split(','))) {
+      const same = named.get(name);
+      if (same === undefined) named.set(name, [entry]);
+      else same.push(entry);
+    }
+  }
+  const index: Index = {
+    named,
+    patterns: known.entries.filter(isPattern),
+    hashed: new Set(known.entries.filter(isHashed)),
+    asked: new Map(),
+  };
+  indexes.set(known, index);
+  return index;
 }
 
 /**

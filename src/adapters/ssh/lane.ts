@@ -1,11 +1,12 @@
 /**
  * One member: its queue, its kept connection, and the outcome of each exec. At most one exec is in flight; the next one starts
- * when the one before has its outcome. Owns the precedence of outcomes; the facts come from `run-command.ts` and `connector.ts`.
+ * when the one before has its outcome, steps before looks. Owns the precedence of outcomes; the facts come from `run-command.ts` and `connector.ts`.
  */
-import { shellQuote } from '../../lxd/shell.ts';
+import { envelopeOf, type Envelope } from '../../lxd/envelope.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest, Target } from '../../ports/transport.ts';
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { lossWords, nothingRanWords } from '../../words/ssh/connect.ts';
 import { stopReasonOf, withBound } from './bound.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { Connection } from './connection.ts';
@@ -43,7 +44,9 @@ interface Kept {
 
 export function createLane(dependencies: LaneDependencies): Lane {
   const { clock, timers, log, connector, life } = dependencies;
-  let tail: Promise<unknown> = Promise.resolve();
+  const steps: (() => Promise<void>)[] = [];
+  const looks: (() => Promise<void>)[] = [];
+  let busy = false;
   let kept: Kept | null = null;
 
   function drop(): void {
@@ -58,10 +61,10 @@ export function createLane(dependencies: LaneDependencies): Lane {
     return null;
   }
 
-  async function attempt(target: Target, command: string, output: OutputCollector, signal: AbortSignal) {
+  async function attempt(target: Target, sent: Envelope, output: OutputCollector, signal: AbortSignal) {
     const old = findKept(target);
     if (old !== null) {
-      const result = await runCommand(old, command, output, signal);
+      const result = await runCommand(old, sent, output, signal);
       // Nothing was sent over a connection that had died unnoticed: a new one is no retry of the command.
       if (result.kind !== 'not-sent' || !result.stale) return result;
       drop();
@@ -70,18 +73,19 @@ export function createLane(dependencies: LaneDependencies): Lane {
     if (!fresh.ok) return fresh.error;
     kept = { connection: fresh.value, address: addressOf(target) };
     log.debug('ssh connected', { member: target.member.name });
-    return await runCommand(fresh.value, command, output, signal);
+    return await runCommand(fresh.value, sent, output, signal);
   }
 
   async function run(target: Target, request: ExecRequest, requestedMs: number): Promise<ExecOutcome> {
-    if (life.aborted) return unreachable('Lockstep is closing its connections');
+    if (life.aborted) return unreachable(lossWords('stopping'));
     const output = createOutputCollector(request.maxOutputBytes ?? DEFAULT_MAX_OUTPUT_BYTES);
-    const command = commandFor(target, request.text);
+    const sent = envelopeOf(request.text, target.ssh);
     const { result, signal } = await withBound(timers, request.timeoutMs, life, async (bound): Promise<Attempt> => {
-      return { result: await attempt(target, command, output, bound), signal: bound };
+      return { result: await attempt(target, sent, output, bound), signal: bound };
     });
     // A channel that was left open would sit on the connection, and its late output in the next exec's way.
     if (result.kind !== 'ended' || !result.complete) drop();
+    if (isRefusalInSilence(result) && output.isSilent()) output.addStderr(Buffer.from(nothingRanWords()));
     const outcome = outcomeOf(result, signal, (complete) => ({
       stdout: output.stdout(),
       stderr: output.stderr(),
@@ -93,21 +97,30 @@ export function createLane(dependencies: LaneDependencies): Lane {
     return outcome;
   }
 
+  async function work(): Promise<void> {
+    if (busy) return;
+    busy = true;
+    for (let next = steps.shift() ?? looks.shift(); next !== undefined; next = steps.shift() ?? looks.shift()) {
+      await next();
+    }
+    busy = false;
+  }
+
   return {
     exec: (target, request) => {
       const requestedMs = clock.monotonicMs();
-      const turn = tail.then(() => run(target, request, requestedMs));
-      tail = turn.catch(() => undefined);
-      return turn;
+      return new Promise((resolve, reject) => {
+        const turn = (): Promise<void> => run(target, request, requestedMs).then(resolve, reject);
+        (request.yields === true ? looks : steps).push(turn);
+        void work();
+      });
     },
     close: drop,
   };
 }
 
-/** The command line for the member's login shell, which has to be a POSIX one. */
-function commandFor(target: Target, text: string): string {
-  const shell = `sh -c ${shellQuote(text)}`;
-  return target.ssh.sudo ? `sudo -n -- ${shell}` : shell;
+function isRefusalInSilence(result: CommandResult | ConnectFailure): boolean {
+  return result.kind === 'ended' && result.complete && result.exit.kind === 'exited' && result.exit.code === 1;
 }
 
 function addressOf({ member, ssh }: Target): string {
@@ -125,7 +138,7 @@ function outcomeOf(
   if (stopped === 'expired') return { kind: 'timed-out', ...outputOf(false) };
   switch (result.kind) {
     case 'stopped':
-      return { kind: 'lost', reason: 'closed by Lockstep', ...outputOf(false) };
+      return { kind: 'lost', reason: lossWords('ours'), ...outputOf(false) };
     case 'lost':
       return { kind: 'lost', reason: result.reason, ...outputOf(false) };
     case 'not-sent':
@@ -134,7 +147,7 @@ function outcomeOf(
     case 'auth-failed':
       return result;
     case 'unreachable':
-      return stopped === 'closed' ? unreachable('Lockstep is closing its connections') : result;
+      return stopped === 'closed' ? unreachable(lossWords('stopping')) : result;
     default:
       return assertNever(result);
   }

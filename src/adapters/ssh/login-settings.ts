@@ -2,9 +2,10 @@
  * What has to be right on our side before anything connects: known_hosts can be read, a key or an agent is there. Owns the
  * order (no trust in the host, no look at the key) and keeps parsed files.
  */
-import type { SshSettings } from '../../domain/cluster.ts';
-import { type Result, err, ok } from '../../domain/result.ts';
-import type { ConnectFailure } from './connect-failure.ts';
+import type { SshSettings } from '../../domain/facts/cluster.ts';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { HOST_KEY_FAULTS } from '../../words/ssh/login.ts';
+import { authFailed, type ConnectFailure } from './connect-failure.ts';
 import type { LoginSettings } from './connection.ts';
 import { createCredentialsLoader } from './credentials.ts';
 import { type CheckedHost, type HostCheck, createHostCheck, knownHostsUnreadable } from './host-check.ts';
@@ -20,11 +21,15 @@ export type PrepareLogin = (endpoint: Endpoint, ssh: SshSettings) => Promise<Res
 
 export function createLoginPreparation(agentSocket: string | null, keepaliveMs: number): PrepareLogin {
   const loadCredentials = createCredentialsLoader(agentSocket);
-  const loadKnownHosts = createCachedReader((content) => parseKnownHosts(content.bytes.toString('utf8')));
+  const loadKnownHosts = createCachedReader(({ bytes, mode }) => ({
+    known: parseKnownHosts(bytes),
+    isOpen: (mode & 0o002) !== 0,
+  }));
 
   async function checkFor(path: string, endpoint: Endpoint): Promise<Result<HostCheck, ConnectFailure>> {
     try {
-      return ok(createHostCheck(path, await loadKnownHosts(path), endpoint));
+      const { known, isOpen } = await loadKnownHosts(path);
+      return isOpen ? err(authFailed(HOST_KEY_FAULTS.open(path))) : ok(createHostCheck(path, known, endpoint));
     } catch (error) {
       return err(knownHostsUnreadable(path, propertyOf(error, 'code') ?? messageOf(error)));
     }

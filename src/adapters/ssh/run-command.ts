@@ -3,6 +3,8 @@
  * the command sent, and did it end? Knows no queue, no time-out and no target.
  */
 import type { ClientChannel } from 'ssh2';
+import type { Envelope } from '../../lxd/envelope.ts';
+import { lossWords, notStartedWords } from '../../words/ssh/connect.ts';
 import { stopReasonOf } from './bound.ts';
 import type { Connection } from './connection.ts';
 import type { OutputCollector } from './output.ts';
@@ -21,10 +23,10 @@ export type CommandResult =
   | { readonly kind: 'lost'; readonly reason: string }
   | { readonly kind: 'stopped' };
 
-/** Resolves, never rejects. Standard input of the command is empty. */
+/** Resolves, never rejects. */
 export function runCommand(
   connection: Connection,
-  command: string,
+  sent: Envelope,
   output: OutputCollector,
   signal: AbortSignal,
 ): Promise<CommandResult> {
@@ -37,8 +39,8 @@ export function runCommand(
     const ending = createEnding(settled, signal);
     if (ending.isSettled()) return;
     try {
-      connection.client.exec(command, (error, channel) => {
-        if (error === undefined || error === null) attach(channel, output, ending, connection);
+      connection.client.exec(sent.command, (error, channel) => {
+        if (error === undefined || error === null) attach(channel, sent.input, output, ending, connection);
         else ending.settle(describeRefusal(error, connection));
       });
     } catch (error) {
@@ -80,14 +82,20 @@ function createEnding(resolve: (result: CommandResult) => void, signal: AbortSig
       seen ??= exit;
     },
     finish: () => {
-      if (seen === null) settle({ kind: 'lost', reason: 'the channel was closed without an exit status' });
+      if (seen === null) settle({ kind: 'lost', reason: lossWords('no-exit') });
       else settle({ kind: 'ended', exit: seen, complete: true });
     },
     lose: (reason) => settle(seen === null ? { kind: 'lost', reason } : { kind: 'ended', exit: seen, complete: false }),
   };
 }
 
-function attach(channel: ClientChannel, output: OutputCollector, ending: Ending, connection: Connection): void {
+function attach(
+  channel: ClientChannel,
+  input: Uint8Array,
+  output: OutputCollector,
+  ending: Ending,
+  connection: Connection,
+): void {
   channel.on('data', (chunk: Buffer) => {
     if (!ending.isSettled()) output.addStdout(chunk);
   });
@@ -108,7 +116,7 @@ function attach(channel: ClientChannel, output: OutputCollector, ending: Ending,
   };
   channel.once('close', closed);
   channel.stderr.once('close', closed);
-  channel.end();
+  channel.end(input);
 }
 
 function describeRefusal(error: Error, connection: Connection): CommandResult {
@@ -116,8 +124,8 @@ function describeRefusal(error: Error, connection: Connection): CommandResult {
   if ('reason' in error) return { kind: 'not-sent', stale: false, reason: messageOf(error) };
   // ssh2's words for a loss before the channel was open.
   if (error.message === 'No response from server')
-    return { kind: 'not-sent', stale: true, reason: 'the connection was lost before the command was sent' };
+    return { kind: 'not-sent', stale: true, reason: lossWords('not-sent') };
   // Left is "Unable to exec", which ssh2 says for a refusal and for a loss after the request: unknown, so `lost`.
-  if (!connection.isOpen()) return { kind: 'lost', reason: 'the connection was lost while the command was starting' };
-  return { kind: 'lost', reason: `the server did not start the command (${messageOf(error)})` };
+  if (!connection.isOpen()) return { kind: 'lost', reason: lossWords('starting') };
+  return { kind: 'lost', reason: notStartedWords(messageOf(error)) };
 }

@@ -1,6 +1,7 @@
 /** Opens one TCP connection, without Nagle's delay, or says why not in words. Resolves, never rejects. */
 import { type Socket, connect } from 'node:net';
-import { type Result, err, ok } from '../../domain/result.ts';
+import { type Result, err, ok } from '../../domain/base/result.ts';
+import { CONNECT_FAULTS } from '../../words/ssh/connect.ts';
 import { messageOf, propertyOf } from './remote-text.ts';
 
 export async function openSocket(host: string, port: number, signal: AbortSignal): Promise<Result<Socket, string>> {
@@ -18,26 +19,26 @@ export async function openSocket(host: string, port: number, signal: AbortSignal
     signal.addEventListener('abort', stop, { once: true });
     socket.once('connect', () => settle(ok(socket)));
     // Stays attached for the socket's life: a reset while nobody else listens would end the process.
-    socket.on('error', (error) => settle(err(describeSocketError(error, host, port))));
+    socket.on('error', (error) => settle(err(describeSocketError(error, { host, port }))));
   });
 }
 
-function describeSocketError(error: Error, host: string, port: number): string {
+function describeSocketError(error: Error, to: { readonly host: string; readonly port: number }): string {
   const code = propertyOf(error, 'code') ?? propertyOf(firstOf(error), 'code') ?? '';
   switch (code) {
     case 'ECONNREFUSED':
-      return `connection to ${host}:${port} refused: nothing listens there`;
+      return CONNECT_FAULTS.refused(to);
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_NODATA':
-      return `the name ${host} can't be resolved (${code})`;
+      return CONNECT_FAULTS.name(to, code);
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
-      return `no route to ${host}:${port} (${code})`;
+      return CONNECT_FAULTS.route(to, code);
     case 'ETIMEDOUT':
-      return `no answer from ${host}:${port} (ETIMEDOUT)`;
+      return CONNECT_FAULTS.silent(to);
     default:
-      return `connection to ${host}:${port} failed (${messageOf(error)})`;
+      return CONNECT_FAULTS.failed(to, messageOf(error));
   }
 }
 

@@ -1,12 +1,7 @@
 /**
  * The SSH implementation of the `Transport` port. Owns the members' lanes and their common end; everything about one member is
  * in `lane.ts`, everything about one connection in `connection.ts`.
- *
- * A text travels as one argument of `sh -c`, not on standard input of `sh -s`: a shell that reads its script from a connection
- * runs half of it when the connection drops, and every command in it would have to be kept from reading the rest. A single
- * argument may be 128 KiB on Linux, an SSH packet 256 KiB; a catalogue text is a sixth of that.
  */
-import { setMaxListeners } from 'node:events';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
 import type { StopReason } from './bound.ts';
@@ -34,8 +29,6 @@ const MAX_CONCURRENT_CONNECTS = 16;
  */
 export function createSshTransport(options: SshTransportOptions): Transport {
   const life = new AbortController();
-  // One listener for each exec in flight, removed with it: with 128 members that is no leak.
-  setMaxListeners(0, life.signal);
   const connector = createConnector({
     timers: options.timers,
     agentSocket: options.agentSocket ?? null,

@@ -4,8 +4,9 @@
  * Scanning, asking and printing come in as functions.
  */
 import { readFile } from 'node:fs/promises';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { ClusterConfig, SshSettings } from '../../domain/cluster.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import type { ClusterConfig, SshSettings } from '../../domain/facts/cluster.ts';
+import { TRUST_WORDS } from '../../words/ssh/trust.ts';
 import { type NewKnownHost, appendKnownHosts } from './append-known-hosts.ts';
 import type { PresentedHostKey, ScanResult, ScanTarget } from './host-keys.ts';
 import { parseJump } from './jump.ts';
@@ -21,7 +22,8 @@ import { messageOf, propertyOf } from './remote-text.ts';
 
 export interface TrustOptions {
   readonly cluster: ClusterConfig;
-  readonly scan: (target: ScanTarget) => Promise<ScanResult>;
+  /** May end at a key that is known. */
+  readonly scan: (target: ScanTarget, isKnown: (key: Buffer) => boolean) => Promise<ScanResult>;
   /** True only for an explicit yes. */
   readonly ask: (question: string) => Promise<boolean>;
   readonly print: (line: string) => void;
@@ -52,7 +54,7 @@ export async function trustCluster(options: TrustOptions): Promise<TrustSummary>
   }
   const first = await trustHosts([jump], options);
   if (first.declined || first.problems > 0) {
-    print(`The members behind ${jump.host} can't be asked before it is trusted.`);
+    print(TRUST_WORDS.behind(jump.host));
     return first;
   }
   const rest = await trustHosts(members, options);
@@ -78,35 +80,40 @@ async function trustHosts(targets: readonly ScanTarget[], options: TrustOptions)
     print(known);
     return { ...NOTHING, problems: 1 };
   }
-  const scans = await Promise.all(targets.map(async (target) => ({ target, result: await scan(target) })));
+  const scans = await Promise.all(
+    targets.map(async (target) => {
+      const entries = entriesFor(known, target.host, target.port);
+      return { target, result: await scan(target, (key) => judgeHostKey(entries, key).kind === 'known') };
+    }),
+  );
   const hosts = scans.map(({ target, result }) => describeHost(target, result, known, options));
   const fresh = hosts.flatMap((host) => host.fresh);
   const problems = hosts.filter((host) => host.problem).length;
   const alreadyKnown = hosts.reduce((sum, host) => sum + host.alreadyKnown, 0);
   if (fresh.length === 0) {
-    if (problems === 0) print(`Nothing to add: ${path} has every key that was shown. Next: lockstep doctor`);
+    if (problems === 0) print(TRUST_WORDS.nothingToAdd(path));
     return { added: 0, alreadyKnown, problems, declined: false };
   }
-  print('Compare each fingerprint with what the host itself says: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
-  if (!(await ask(`Add ${fresh.length} new ${fresh.length === 1 ? 'key' : 'keys'} to ${path}? (yes or no)`))) {
-    print('Nothing was written.');
+  print(TRUST_WORDS.compare());
+  if (!(await ask(TRUST_WORDS.ask(fresh.length, path)))) {
+    print(TRUST_WORDS.notWritten(null));
     return { added: 0, alreadyKnown, problems, declined: true };
   }
   const written = await appendKnownHosts(path, fresh);
   if (!written.ok) {
-    print(`Nothing was written: ${written.error.text}`);
+    print(TRUST_WORDS.notWritten(written.error.text));
     return { added: 0, alreadyKnown, problems: problems + 1, declined: false };
   }
-  print(`Wrote ${written.value.added} ${written.value.added === 1 ? 'key' : 'keys'} to ${path}. Next: lockstep doctor`);
+  print(TRUST_WORDS.written(written.value.added, path));
   return { added: written.value.added, alreadyKnown, problems, declined: false };
 }
 
 async function readKnownHosts(path: string): Promise<KnownHosts | string> {
   try {
-    return parseKnownHosts(await readFile(path, 'utf8'));
+    return parseKnownHosts(await readFile(path));
   } catch (error) {
-    if (propertyOf(error, 'code') === 'ENOENT') return { entries: [], malformed: 0 };
-    return `${path} can't be read (${messageOf(error)}).`;
+    if (propertyOf(error, 'code') === 'ENOENT') return { entries: [], malformed: [] };
+    return TRUST_WORDS.unreadable(path, messageOf(error));
   }
 }
 
@@ -129,7 +136,7 @@ function describeHost(target: ScanTarget, result: ScanResult, known: KnownHosts,
   const contradiction = judged.some(({ verdict }) => verdict.kind === 'changed' || verdict.kind === 'revoked');
   if (contradiction) {
     const removal = `ssh-keygen -R '${knownHostsName(host, port)}' -f '${options.cluster.ssh.knownHostsPath}'`;
-    options.print(`  Not added. If the host was really reinstalled, run ${removal} and try again.`);
+    options.print(TRUST_WORDS.notAdded(removal));
   }
   return {
     // A host that contradicts the file gets none of its keys added: the others come from whoever presented the wrong one.
@@ -145,13 +152,13 @@ function describeKey(key: PresentedHostKey, verdict: HostKeyVerdict): string {
   const line = `${key.keyType} ${key.fingerprint}`;
   switch (verdict.kind) {
     case 'known':
-      return `${line} (known already)`;
+      return `${line} ${TRUST_WORDS.known()}`;
     case 'unknown':
-      return `${line} (new)`;
+      return `${line} ${TRUST_WORDS.fresh()}`;
     case 'changed':
-      return `${line} (CHANGED: line ${verdict.line} of the file has another key)`;
+      return `${line} ${TRUST_WORDS.changed(verdict.line)}`;
     case 'revoked':
-      return `${line} (REVOKED at line ${verdict.line} of the file)`;
+      return `${line} ${TRUST_WORDS.revoked(verdict.line)}`;
     default:
       return assertNever(verdict);
   }

@@ -14,6 +14,8 @@ export function createIds(): Ids {
   };
 }
 
+/** Two digits at least: with a letter mistyped it still is no word, so that a sentence is never taken for an id, nor an id for one. */
 function typeable(length: number): string {
-  return Array.from({ length }, () => ALPHABET.charAt(randomInt(ALPHABET.length))).join('');
+  const id = Array.from({ length }, () => ALPHABET.charAt(randomInt(ALPHABET.length))).join('');
+  return /\d.*\d/.test(id) ? id : typeable(length);
 }

@@ -2,9 +2,10 @@
  * Keeps what the store offers the members: asks beside the looks, at a low rate and a few members at a time, and remembers in the
  * store, so that a restart asks and says nothing again. No look waits for it: an answer is there for the next one.
  */
-import type { ClusterConfig } from '../../domain/cluster.ts';
-import type { ClusterName } from '../../domain/ids.ts';
-import type { ClusterObservation } from '../../domain/observation.ts';
+import pLimit from 'p-limit';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterName } from '../../domain/base/ids.ts';
+import type { ClusterObservation } from '../../domain/facts/observation.ts';
 import {
   dueFollowers,
   type Follower,
@@ -12,9 +13,8 @@ import {
   parseOfferMemory,
   remember,
 } from '../../domain/watch/offer-memory.ts';
-import type { OfferReader } from '../deps.ts';
+import type { OfferReader } from '../call/deps.ts';
 import type { WatchDeps } from './deps.ts';
-import { createSlots } from './slots.ts';
 
 export interface ChannelAsker {
   /** What is known, also from before a restart. */
@@ -32,7 +32,7 @@ const AT_ONCE = 4;
 
 export function createChannelAsker(deps: AskerDeps, offers: OfferReader, stopping: AbortSignal): ChannelAsker {
   const { store, clock, log } = deps;
-  const slots = createSlots(AT_ONCE);
+  const limit = pLimit(AT_ONCE);
   const memories = new Map<ClusterName, OfferMemory>();
   const underWay = new Map<ClusterName, Promise<void>>();
 
@@ -61,7 +61,7 @@ export function createChannelAsker(deps: AskerDeps, offers: OfferReader, stoppin
 
   async function askDue(cluster: ClusterConfig, observation: ClusterObservation): Promise<void> {
     const due = dueFollowers(await memoryOf(cluster.name), observation, clock.nowMs());
-    for (const follower of due) await slots.use(() => askOne(cluster, follower));
+    for (const follower of due) await limit(askOne, cluster, follower);
   }
 
   return {

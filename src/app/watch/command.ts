@@ -1,16 +1,19 @@
 /** `watch on|off|list|mute`: what people say about the watch, kept for good, and what is watched now. */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
-import { shortTime } from '../../chat/words.ts';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { ClusterConfig } from '../../domain/cluster.ts';
-import { describePerson } from '../../domain/person.ts';
-import { answerProblem, refuse } from '../answer.ts';
-import { refusedRole, visibleClusters } from '../authorise.ts';
-import type { Call } from '../call.ts';
-import { clusterOfChannel } from '../incident-choice.ts';
-import { findMemberMemory } from '../member-states.ts';
+import { shortTime } from '../../words/cards.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { err } from '../../domain/base/result.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { describePerson } from '../../domain/policy/person.ts';
+import { noClusterAloneWords } from '../../words/answers/lines.ts';
+import { notDone } from '../../words/answers/not-done.ts';
+import { mutedWords, untilFault, watchedWords, watchNeedsClusterWords } from '../../words/watch.ts';
+import { answerProblem, refuse } from '../call/answer.ts';
+import { refusedRole, visibleClusters } from '../call/authorise.ts';
+import type { Call } from '../call/call.ts';
+import { clusterOfChannel } from '../incident/incident-choice.ts';
+import { findMemberMemory } from '../look/member-states.ts';
 import { findWatchSetting, isMuted, periodOf, scopeOf, saveWatchSetting, type WatchSetting } from './settings.ts';
-import { quote } from '../parse-value.ts';
 import { parseUntil } from './until.ts';
 import { findWatchState } from './watch-once.ts';
 
@@ -26,7 +29,7 @@ export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
   if (line.act !== 'mute' && line.until !== null) {
     return answerProblem(call, {
       code: 'unknown-cluster',
-      text: `There is no cluster ${quote(line.until)}.`,
+      text: noClusterAloneWords(line.until),
       next: 'watch list',
     });
   }
@@ -35,17 +38,17 @@ export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
   if (cluster === undefined) {
     return answerProblem(call, {
       code: 'missing-argument',
-      text: `watch ${line.act} needs the cluster that it is about.`,
+      text: watchNeedsClusterWords(line.act),
       next: `watch ${line.act} ${visible[0]?.name ?? '<cluster>'}`,
     });
   }
   const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, `Not changing the watch of ${cluster.name}`, role);
+  if (role !== null) return refuse(call, notDone('change-watch', cluster.name), role);
   switch (line.act) {
     case 'on':
-      return set(call, cluster, { on: true }, `${cluster.name} is watched.`);
+      return set(call, cluster, { on: true }, watchedWords(cluster.name, true));
     case 'off':
-      return set(call, cluster, { on: false }, `${cluster.name} is not watched any more.`);
+      return set(call, cluster, { on: false }, watchedWords(cluster.name, false));
     case 'mute':
       return mute(call, cluster, line.until);
     default:
@@ -54,15 +57,13 @@ export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
 }
 
 async function mute(call: Call, cluster: ClusterConfig, text: string | null): Promise<void> {
-  const until = text === null ? null : parseUntil(text, call.deps.clock.nowMs());
-  if (until === null || !until.ok) {
-    return answerProblem(call, {
-      code: until === null ? 'missing-argument' : 'bad-argument',
-      text: until === null ? 'watch mute needs its end.' : until.error,
-      next: `watch mute ${cluster.name} 2h, or 18:00 (UTC), or 2026-11-23T18:00Z`,
-    });
+  const now = call.deps.clock.nowMs();
+  const until = text === null ? err({ of: 'missing' } as const) : parseUntil(text, now);
+  if (!until.ok) {
+    const code = until.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
+    return answerProblem(call, { code, ...untilFault(cluster.name, until.error) });
   }
-  const words = `The watch says nothing of ${cluster.name} until ${shortTime(until.value)}; it goes on looking, and what it sees is on record.`;
+  const words = mutedWords(cluster.name, until.value - now, shortTime(until.value));
   await set(call, cluster, { mutedUntil: until.value }, words);
 }
 

@@ -2,10 +2,11 @@
  * Whether a cluster is watched, how often, and until when nothing is said of it: the configuration, and over it what people said.
  * Owns that order and the durable record of what they said.
  */
-import type { ClusterConfig } from '../../domain/cluster.ts';
-import type { ClusterName } from '../../domain/ids.ts';
-import type { Platform } from '../../domain/person.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterName } from '../../domain/base/ids.ts';
+import type { Platform } from '../../domain/policy/person.ts';
 import type { Store } from '../../ports/store.ts';
+import { isConsoleAlone } from '../call/console-alone.ts';
 
 export interface WatchSetting {
   /** What a person said; null while the configuration decides. */
@@ -26,7 +27,7 @@ type WatchScope = 'configured' | 'asked';
 
 /** A console alone is somebody's session and not the service: it watches only what was turned on. */
 export function scopeOf(chats: ReadonlyMap<Platform, unknown>): WatchScope {
-  return [...chats.keys()].every((platform) => platform === 'console') ? 'asked' : 'configured';
+  return isConsoleAlone(chats) ? 'asked' : 'configured';
 }
 
 /** Period in ms, null for a cluster that is not watched. */

@@ -2,20 +2,26 @@
  * What the watch says, made durable: an incident with its explanation in the thread, a warning in the channel, the end of an
  * incident. Everything goes through the store and its outbox. Saying the same twice adds nothing.
  */
-import { describeDuration } from '../../domain/duration.ts';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { ClusterConfig } from '../../domain/cluster.ts';
-import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import type { Finding } from '../../domain/finding.ts';
-import { requireIncidentId } from '../../domain/ids.ts';
-import { REOPEN_GRACE_MS, type Incident, type IncidentSeverity } from '../../domain/incident.ts';
-import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline.ts';
-import type { Stuck, Word } from '../../domain/watch/decide.ts';
-import type { Trouble } from '../../domain/watch/sight.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { canonicalJson } from '../../domain/base/canonical.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import { requireIncidentId } from '../../domain/base/ids.ts';
+import {
+  INCIDENT_SEVERITIES,
+  REOPEN_GRACE_MS,
+  type Incident,
+  type IncidentSeverity,
+} from '../../domain/incident/incident.ts';
+import type { WatchSays } from '../../domain/says/entry.ts';
+import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { Word } from '../../domain/watch/decide.ts';
 import type { Address } from '../../ports/chat.ts';
-import { listOf } from '../../chat/words.ts';
-import { momentOf } from '../findings-memory.ts';
-import { announceEntry } from '../milestones.ts';
+import { overWords, troubleTitle, troubleWords, warningWords } from '../../words/watch.ts';
+import { evidenceWords } from '../../words/evidence.ts';
+import { isConsoleAlone } from '../call/console-alone.ts';
+import { momentOf } from '../look/findings-memory.ts';
+import { announceEntry } from '../call/milestones.ts';
 import type { WatchDeps } from './deps.ts';
 
 const ACTOR = 'lockstep';
@@ -27,13 +33,13 @@ const RECENT = 200;
 
 type Said<K extends Word['kind']> = Extract<Word, { readonly kind: K }>;
 
-export async function speak(deps: WatchDeps, cluster: ClusterConfig, diagnosis: Diagnosis, word: Word): Promise<void> {
+export async function speak(deps: WatchDeps, cluster: ClusterConfig, word: Word): Promise<void> {
   switch (word.kind) {
     case 'trouble':
-      await tellTrouble(deps, cluster, diagnosis, word);
+      await tellTrouble(deps, cluster, word);
       break;
     case 'warning':
-      await tellWarnings(deps, cluster, diagnosis, word);
+      await tellWarnings(deps, cluster, word);
       break;
     case 'over':
       await tellEnd(deps, cluster, word);
@@ -50,27 +56,22 @@ function placesOf({ chats }: Pick<WatchDeps, 'chats'>, { channels }: ClusterConf
     const channel = channels[platform];
     return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   });
-  if (places.length > 0 || !chats.has('console')) return places;
+  if (places.length > 0 || !isConsoleAlone(chats)) return places;
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
 }
 
-async function tellTrouble(
-  deps: WatchDeps,
-  cluster: ClusterConfig,
-  diagnosis: Diagnosis,
-  word: Said<'trouble'>,
-): Promise<void> {
+async function tellTrouble(deps: WatchDeps, cluster: ClusterConfig, word: Said<'trouble'>): Promise<void> {
   const incident = await openIncident(deps, cluster, word);
   if (incident === null) return;
   const seen = { at: word.badSince, since: word.lastGood };
   const entries = word.troubles.map((trouble): NewTimelineEntry => {
-    const finding = findingOf(diagnosis, trouble);
+    const { finding } = trouble;
     return {
-      ...entryOf(cluster, incident, textOf(trouble, finding, word.stuck)),
-      ...(finding === undefined ? { happenedAt: seen.at } : momentOf(finding, seen)),
+      ...entryOf(cluster, incident, 'trouble', troubleWords(trouble, word.stuck)),
+      ...momentOf(finding, seen),
       finding: trouble.kind,
       members: trouble.members,
-      evidence: finding === undefined ? null : evidenceOf(finding),
+      evidence: evidenceOf(finding),
     };
   });
   for (const entry of await appendOnce(deps, entries, word.badSince)) {
@@ -91,7 +92,7 @@ async function openIncident(deps: WatchDeps, cluster: ClusterConfig, word: Said<
     incident: {
       id: requireIncidentId(deps.ids.incidentId()),
       cluster: cluster.name,
-      title: cut(titleOf(word), LONGEST_TITLE),
+      title: cut(troubleTitle(word), LONGEST_TITLE),
       severity: severityOf(word),
       origin: 'watch',
       place: { platform, channel, thread },
@@ -102,18 +103,20 @@ async function openIncident(deps: WatchDeps, cluster: ClusterConfig, word: Said<
     card: cardIn(place),
     mirrors: others.map(cardIn),
   });
-  return opened.incident;
+  return opened.kind === 'joined' ? worsened(deps, opened.incident, word) : opened.incident;
 }
 
-function titleOf({ troubles, stuck }: Said<'trouble'>): string {
-  return stuck === null ? (troubles[0]?.title ?? 'Out of step') : stuckWords(stuck);
-}
-
-/** `m2 and m3 have been waiting for m1 for 14 min` */
-function stuckWords({ waiting, waitingFor, forMs }: Stuck): string {
-  const others = waitingFor.length === 0 ? 'the others' : listOf(waitingFor);
-  const minutes = describeDuration(Math.floor(forMs / 60_000) * 60_000);
-  return `${listOf(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
+/** One that was open already may be more than it was: its entry calls people again. */
+async function worsened(deps: WatchDeps, incident: Incident, word: Said<'trouble'>): Promise<Incident> {
+  const severity = severityOf(word);
+  if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
+  const change = { kind: 'worsen', severity, why: troubleTitle(word) } as const;
+  const moment = { at: deps.clock.nowMs(), by: ACTOR };
+  const changed = await deps.store.changeIncident({ incident: incident.id, change, moment });
+  if (changed.kind !== 'changed') return incident;
+  const entry = (await deps.store.listTimeline({ incident: incident.id, kind: 'incident-worsened' })).at(-1);
+  if (entry !== undefined) await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
+  return changed.incident;
 }
 
 function severityOf({ troubles, anyServes }: Said<'trouble'>): IncidentSeverity {
@@ -121,23 +124,13 @@ function severityOf({ troubles, anyServes }: Said<'trouble'>): IncidentSeverity 
   return troubles.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
 }
 
-function textOf(trouble: Trouble, finding: Finding | undefined, stuck: Stuck | null): string {
-  const first = stuck === null || trouble.kind !== 'upgrade-waiting' ? '' : `${stuckWords(stuck)}. `;
-  return `${first}${trouble.title}.${finding === undefined ? '' : ` ${finding.cause} ${finding.next}`}`;
-}
-
-async function tellWarnings(
-  deps: WatchDeps,
-  cluster: ClusterConfig,
-  diagnosis: Diagnosis,
-  { warnings }: Said<'warning'>,
-): Promise<void> {
+async function tellWarnings(deps: WatchDeps, cluster: ClusterConfig, { warnings }: Said<'warning'>): Promise<void> {
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
   const entries = warnings.map((warning): NewTimelineEntry => {
-    const finding = findingOf(diagnosis, warning);
+    const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...entryOf(cluster, open, `${cluster.name}, before it becomes trouble: ${textOf(warning, finding, null)}`),
+      ...entryOf(cluster, open, code, warningWords(cluster.name, warning)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -161,29 +154,24 @@ async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: 
 async function tellEnd(deps: WatchDeps, cluster: ClusterConfig, word: Said<'over'>): Promise<void> {
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const summary = summaryOf(incident, word);
+  const summary = overWords(incident, word);
   if (incident.origin === 'watch' || incident.state === 'mitigated') {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
     await deps.store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary }, moment });
     return;
   }
-  const note: NewTimelineEntry = { ...entryOf(cluster, incident, summary), happenedAt: word.goodSince };
+  const note: NewTimelineEntry = { ...entryOf(cluster, incident, 'over', summary), happenedAt: word.goodSince };
   for (const entry of await appendOnce(deps, [note], word.goodSince)) {
     await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   }
 }
 
-function summaryOf(incident: Incident, { badSince, goodSince }: Said<'over'>): string {
-  const span = badSince === null ? '' : ` after ${describeDuration(goodSince - badSince)} out of step`;
-  const runs = incident.runs.length === 0 ? '' : ` Runs meanwhile: ${incident.runs.join(', ')}.`;
-  return `Every member serves and is in step again${span}; seen twice. ${incident.title}.${runs}`;
-}
-
-function findingOf({ findings }: Diagnosis, { kind, members }: Trouble): Finding | undefined {
-  return findings.find((each) => each.kind === kind && each.members.join() === members.join());
-}
-
-function entryOf(cluster: ClusterConfig, incident: Incident | null, text: string): NewTimelineEntry {
+function entryOf(
+  cluster: ClusterConfig,
+  incident: Incident | null,
+  code: WatchSays['code'],
+  text: string,
+): NewTimelineEntry {
   return {
     happenedAt: 0,
     kind: 'watch-said',
@@ -194,11 +182,12 @@ function entryOf(cluster: ClusterConfig, incident: Incident | null, text: string
     actor: ACTOR,
     text,
     evidence: null,
+    says: [{ code }],
   };
 }
 
 function evidenceOf({ evidence }: Finding): string | null {
-  const lines = evidence.slice(0, MOST_EVIDENCE).map(({ member, source, text }) => `${member} [${source}] ${text}`);
+  const lines = evidence.slice(0, MOST_EVIDENCE).map((one) => `${one.member} [${one.source}] ${evidenceWords(one)}`);
   return lines.length === 0 ? null : cut(lines.join('\n'), LONGEST_EVIDENCE);
 }
 
@@ -212,16 +201,15 @@ async function appendOnce(
   if (first?.cluster == null) return [];
   const recent = await store.listTimeline({ cluster: first.cluster, limit: RECENT });
   const found = (entry: NewTimelineEntry): TimelineEntry | undefined =>
-    recent.find(
-      (each) =>
-        each.kind === entry.kind &&
-        each.recordedAt >= from &&
-        each.finding === entry.finding &&
-        each.text === entry.text,
-    );
+    recent.find((each) => each.recordedAt >= from && topicOf(each) === topicOf(entry));
   const missing = entries.filter((entry) => found(entry) === undefined);
   const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
   return [...entries.flatMap((entry) => found(entry) ?? []), ...added];
+}
+
+/** What it says of what, whatever the words: two with the same topic say the same. */
+function topicOf({ kind, says, finding, members }: NewTimelineEntry): string {
+  return canonicalJson({ kind, says, finding, members });
 }
 
 function cut(text: string, most: number): string {

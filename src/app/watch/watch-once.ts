@@ -2,16 +2,16 @@
  * One look of the watch at one cluster: probe, write down what changed, decide, say it, remember. What is said goes out before it is
  * remembered as said, and saying it again adds nothing: a process that dies in between repeats no word.
  */
-import type { ClusterConfig } from '../../domain/cluster.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { diagnose } from '../../domain/diagnose/index.ts';
-import type { ClusterName } from '../../domain/ids.ts';
-import type { RunState } from '../../domain/run.ts';
+import type { ClusterName } from '../../domain/base/ids.ts';
+import { isAtWork } from '../../domain/run/run.ts';
 import { decide, type Surroundings } from '../../domain/watch/decide.ts';
 import { type Offered, offeredIn } from '../../domain/watch/offered.ts';
 import { type Sight, sightOf, type Trouble } from '../../domain/watch/sight.ts';
 import { isWorthKeeping, parseWatchState, type WatchState } from '../../domain/watch/state.ts';
 import type { Store } from '../../ports/store.ts';
-import { recordLook } from '../findings-memory.ts';
+import { recordLook } from '../look/findings-memory.ts';
 import type { ChannelAsker } from './ask-channel.ts';
 import type { WatchDeps } from './deps.ts';
 import { isMuted, type WatchSetting } from './settings.ts';
@@ -35,8 +35,6 @@ export interface LookOptions {
 
 /** Longest time for which a state that only moved on is kept in the process alone, in ms. */
 const FLUSH_MS = 5 * 60_000;
-/** Somebody is at work on the cluster, or has to decide about work that stands still. */
-const AT_WORK: readonly RunState[] = ['approved', 'running', 'paused'];
 
 export async function watchOnce(
   deps: WatchDeps,
@@ -46,7 +44,7 @@ export async function watchOnce(
   { stopping, channel = null }: LookOptions = {},
 ): Promise<Looked> {
   const { store, prober, releases } = deps;
-  const wasAtWork = await isAtWork(store, cluster.name);
+  const wasAtWork = await isWorkedOn(store, cluster.name);
   const observation = await unlessStopped(prober.probe(cluster), stopping);
   if (observation === null) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
@@ -56,8 +54,7 @@ export async function watchOnce(
   const offered = offeredIn({ observation, diagnosis, memory, releases });
   const sight = withOffered(sightOf(diagnosis, observation.endedAt), offered);
   const { state, words, again } = decide(before.state, sight, around);
-  const seen = { ...diagnosis, findings: [...diagnosis.findings, ...offered.map(({ finding }) => finding)] };
-  for (const word of words) await speak(deps, cluster, seen, word);
+  for (const word of words) await speak(deps, cluster, word);
   // A run has the members to itself.
   if (around.quiet !== 'run') channel?.ask(cluster, observation);
   const now = deps.clock.nowMs();
@@ -69,8 +66,8 @@ export async function watchOnce(
 
 function withOffered(sight: Sight, offered: readonly Offered[]): Sight {
   const warnings = offered.map(({ finding, key }): Trouble => {
-    const { kind, severity, members, title } = finding;
-    return { key, kind, severity, members, title };
+    const { kind, severity, members } = finding;
+    return { key, kind, severity, members, finding };
   });
   return { ...sight, warnings: [...sight.warnings, ...warnings] };
 }
@@ -103,11 +100,11 @@ async function surroundingsOf(
   const incident = await store.findOpenIncident(cluster);
   const isMitigated = incident?.state === 'mitigated';
   // A run that began or ended while the members were asked is in what they said.
-  if (wasAtWork || (await isAtWork(store, cluster))) return { quiet: 'run', isMitigated };
+  if (wasAtWork || (await isWorkedOn(store, cluster))) return { quiet: 'run', isMitigated };
   return { quiet: isMuted(setting, clock.nowMs()) ? 'muted' : null, isMitigated };
 }
 
-async function isAtWork(store: Store, cluster: ClusterName): Promise<boolean> {
+async function isWorkedOn(store: Store, cluster: ClusterName): Promise<boolean> {
   const run = await store.findActiveRun(cluster);
-  return run !== null && AT_WORK.includes(run.state);
+  return run !== null && isAtWork(run);
 }

@@ -1,5 +1,5 @@
 /** Told on one platform of another that is not there: people may be waiting in the wrong place. Pure. */
-import type { Platform } from '../../domain/person.ts';
+import type { Platform } from '../../domain/policy/person.ts';
 import { message, nextCommand, text } from '../build.ts';
 import type { Message } from '../message.ts';
 

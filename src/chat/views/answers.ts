@@ -1,31 +1,42 @@
 /** The short answers: a refusal, a problem, a check before a change. Each with its reason and the way forward. */
 import type { CheckData, ProblemData, RefusalData } from '../../domain/data.ts';
-import type { Refusal, RefusalReason } from '../../domain/plan.ts';
-import type { Problem } from '../../domain/problem.ts';
-import { fields, heading, message, nextCommand, nextWords, people, text, type Part } from '../build.ts';
-import type { Message } from '../message.ts';
-import { orUnknown } from '../words.ts';
+import type { Refusal } from '../../domain/plan/plan.ts';
+import type { Problem } from '../../domain/base/problem.ts';
+import { fitting, MOST_LINES } from '../budget.ts';
+import { fields, heading, message, nextCommand, nextWords, people, text } from '../build.ts';
+import type { Action, Message } from '../message.ts';
+import { orUnknown, plural } from '../../words/cards.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
   return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: refusal.next };
 }
 
-/** `title` says what was refused: "Not recovering prod". Nothing was changed, and it says so. */
-export function refusalMessage(title: string, refusal: Refusal): Message {
-  const first = refusal.reasons[0]?.text ?? 'There is no reason on record.';
-  return message(`${title}: ${first}`, 'warning', [
-    heading(title),
-    ...refusal.reasons.map((reason) => text(`• ${reason.text}`, ...namedFor(reason))),
-    text('Nothing was changed.'),
-    nextWords(refusal.next),
-  ]);
+/** `title` says what was refused: "Not recovering prod". Nothing was changed, or it would be no refusal. */
+export function refusalMessage(title: string, refusal: Refusal, actions: readonly Action[] = []): Message {
+  const texts = refusal.reasons.map((reason) => reason.text);
+  const shown = fitting(texts, MOST_LINES.refusal - 2);
+  const more = texts.length - shown.length;
+  const named = MATTERS_WHO.has(refusal.reasons[0]?.code ?? '')
+    ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])
+    : [];
+  const next =
+    named.length === 0 ? nextWords(refusal.next) : text('Next: Ask ', ...people(named, MOST_NAMED, 'or'), '.');
+  return message(
+    `${title}: ${texts[0] ?? 'there is no reason on record.'}`,
+    'warning',
+    [
+      heading(title),
+      ...shown.map((each) => text(each)),
+      ...(more === 0 ? [] : [text(`${plural(more, 'more reason')} after that.`)]),
+      ...(actions.length === 0 || named.length > 0 ? [next] : []),
+    ],
+    actions,
+  );
 }
 
-const MOST_NAMED = 5;
-
-function namedFor({ named = [] }: RefusalReason): readonly Part[] {
-  return named.length === 0 ? [] : [' Named for that: ', ...people(named, MOST_NAMED), '.'];
-}
+const MOST_NAMED = 3;
+/** Another person may. */
+const MATTERS_WHO: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
 
 export function problemData(problem: Problem): ProblemData {
   return { kind: 'problem', code: problem.code, text: problem.text, next: problem.next };

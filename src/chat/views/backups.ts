@@ -1,11 +1,18 @@
 /** What copies a run left on its members: where, how large, with which hash, and what they are good for. */
 import type { BackupData } from '../../domain/data.ts';
-import type { Run } from '../../domain/run.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { StepSays } from '../../domain/says/step.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration, isoTime } from '../words.ts';
+import { describeDuration, isoTime } from '../../words/cards.ts';
 
-const SAID = /(?:^| )bytes=(\d{1,15}) sha256=([0-9a-f]{64}) consistent=(yes|no)(?: |$)/;
+/** What a member says of its copy; null where it is none of that. */
+function copyOf(note: StepSays | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
+  if (note?.code !== 'answer') return null;
+  const { bytes = '', sha256 = '', consistent } = note.values;
+  if (!/^\d{1,15}$/.test(bytes) || !/^[0-9a-f]{64}$/.test(sha256)) return null;
+  return { bytes: Number(bytes), sha256, restorable: consistent === 'yes' };
+}
 
 /** From what each step said when it was done; one that was taken as done by a person said nothing. */
 export function backupsOf(run: Run, prunedAt: number | null): readonly BackupData[] {
@@ -13,15 +20,13 @@ export function backupsOf(run: Run, prunedAt: number | null): readonly BackupDat
     run.plan.stages.flatMap(({ steps }) => steps.filter(({ call }) => call.kind === 'back-up').map(({ id }) => id)),
   );
   return run.steps.flatMap(({ id, member, state, note, endedAt }) => {
-    const [, bytes, sha256, consistent] = SAID.exec(note ?? '') ?? [];
-    if (!ids.has(id) || state !== 'done' || sha256 === undefined) return [];
+    const copy = copyOf(note);
+    if (!ids.has(id) || state !== 'done' || copy === null) return [];
     return [
       {
         member,
         path: `/var/snap/lxd/common/lockstep/${run.id}/database.tgz`,
-        bytes: Number(bytes),
-        sha256,
-        restorable: consistent === 'yes',
+        ...copy,
         at: endedAt === null ? null : isoTime(endedAt),
         prunedAt: prunedAt === null ? null : isoTime(prunedAt),
       },
@@ -33,7 +38,7 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
   if (backups.length === 0) return [];
   return [
     table(
-      ['back-up on', 'bytes', 'age', 'what it is'],
+      ['backup on', 'bytes', 'age', 'what it is'],
       backups.map(({ member, bytes, at, restorable, prunedAt }) => [
         member,
         String(bytes),

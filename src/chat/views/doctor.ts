@@ -1,26 +1,61 @@
-/** The doctor's card: each check, and for each that fails the next step. */
+/** The doctor's card: what fails and the next step for it; and all checks for its thread. */
 import type { DoctorData } from '../../domain/data.ts';
-import { heading, message, nextCommand, table, text } from '../build.ts';
-import type { Message } from '../message.ts';
-import { plural } from '../words.ts';
+import { fitting, MOST_LINES } from '../budget.ts';
+import { heading, message, nextCommand, note, table, text } from '../build.ts';
+import type { Message, Tone } from '../message.ts';
+import { plural } from '../../words/cards.ts';
 
 const SIGN = { ok: '✓', warn: '!', fail: '✗' } as const;
 
-export function doctorMessage(data: DoctorData): Message {
-  const failed = data.checks.filter((check) => check.state === 'fail').length;
-  const warned = data.checks.filter((check) => check.state === 'warn').length;
-  const title = failed + warned === 0 ? `All ${plural(data.checks.length, 'check')} passed` : summaryOf(failed, warned);
-  return message(title, failed > 0 ? 'danger' : warned > 0 ? 'warning' : 'good', [
+/** What needs somebody; the checks that passed are a number. */
+export function doctorMessage({ checks }: DoctorData): Message {
+  const troubled = checks.filter(({ state }) => state !== 'ok').toSorted((a, b) => rankOf(a) - rankOf(b));
+  const title = titleOf(checks);
+  const texts = troubled.map(
+    ({ state, id, target, next }) => `${SIGN[state]} ${id} of ${target}${next === null ? '' : `: ${next}`}`,
+  );
+  const shown = fitting(texts, MOST_LINES.doctor - 3);
+  const more = troubled.length - shown.length;
+  const passed = checks.length - troubled.length;
+  return message(title, toneOf(checks), [
+    heading(title),
+    ...shown.map((each) => text(each)),
+    ...(more === 0 ? [] : [text(`${more} more below.`)]),
+    ...(troubled.length === 0 ? [] : [note(`${plural(passed, 'other check')} passed.`)]),
+  ]);
+}
+
+/** Every check with its result and what to do. */
+export function doctorDetailMessage({ checks }: DoctorData): Message {
+  const title = titleOf(checks);
+  return message(title, toneOf(checks), [
     heading(title),
     table(
       ['', 'check', 'of'],
-      data.checks.map((check) => [SIGN[check.state], check.id, check.target]),
+      checks.map((check) => [SIGN[check.state], check.id, check.target]),
     ),
-    ...data.checks.flatMap((check) =>
+    ...checks.flatMap((check) =>
       check.next === null ? [] : [text(`${SIGN[check.state]} ${check.id} of ${check.target}: ${check.next}`)],
     ),
-    nextCommand(failed > 0 ? 'doctor' : 'status'),
+    nextCommand(toneOf(checks) === 'danger' ? 'doctor' : 'status'),
   ]);
+}
+
+type Checks = DoctorData['checks'];
+
+function rankOf({ state }: Checks[number]): number {
+  return state === 'fail' ? 0 : 1;
+}
+
+function toneOf(checks: Checks): Tone {
+  if (checks.some(({ state }) => state === 'fail')) return 'danger';
+  return checks.some(({ state }) => state === 'warn') ? 'warning' : 'good';
+}
+
+function titleOf(checks: Checks): string {
+  const failed = checks.filter(({ state }) => state === 'fail').length;
+  const warned = checks.filter(({ state }) => state === 'warn').length;
+  return failed + warned === 0 ? `All ${plural(checks.length, 'check')} passed` : summaryOf(failed, warned);
 }
 
 function summaryOf(failed: number, warned: number): string {

@@ -4,11 +4,13 @@
  */
 import type { ExplanationData } from '../../domain/data.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import type { Evidence, Finding } from '../../domain/finding.ts';
-import { code, divider, heading, message, nextCommand, note, strong, text, withCommands } from '../build.ts';
-import type { Block, Message } from '../message.ts';
-import { isoTime, listOf, SEVERITY_SIGN, shortTime } from '../words.ts';
-import { commandsAfterExplanation } from './next.ts';
+import type { Evidence, Finding } from '../../domain/finding/finding.ts';
+import { actOf, causeOf, nextOf, titleOf } from '../../words/findings/index.ts';
+import { evidenceWords } from '../../words/evidence.ts';
+import { sentencesOf } from '../budget.ts';
+import { code, divider, heading, message, note, strong, text, wayParts } from '../build.ts';
+import type { Action, Block, Message } from '../message.ts';
+import { isoTime, listOf, SEVERITY_SIGN, shortTime } from '../../words/cards.ts';
 import { toneOf } from './status.ts';
 
 /** Evidence lines and extension names per finding. */
@@ -28,39 +30,49 @@ export function explanationData(cluster: string, diagnosis: Diagnosis): Explanat
       kind: finding.kind,
       severity: finding.severity,
       members: finding.members,
-      title: finding.title,
-      cause: finding.cause,
-      evidence: finding.evidence.map(({ member, source, at, text: words }) => ({
-        member,
-        source,
-        at: at === null ? null : isoTime(at),
-        text: words,
+      title: titleOf(finding),
+      cause: causeOf(finding),
+      evidence: finding.evidence.map((one) => ({
+        member: one.member,
+        source: one.source,
+        at: one.at === null ? null : isoTime(one.at),
+        text: evidenceWords(one),
       })),
       extensionsMissing: finding.extensionsMissing,
-      next: finding.next,
+      next: nextOf(finding),
     })),
   };
 }
 
-export function explanationMessage(cluster: string, diagnosis: Diagnosis, depth: ExplanationDepth): Message {
+export function explanationMessage(
+  cluster: string,
+  diagnosis: Diagnosis,
+  depth: ExplanationDepth,
+  actions: readonly Action[] = [],
+): Message {
   const first = diagnosis.findings[0];
-  return message(`${cluster}: ${first?.title ?? 'nothing to explain'}`, toneOf(diagnosis), [
-    ...diagnosis.findings.flatMap((finding, index) => [
+  return message(
+    `${cluster}: ${first === undefined ? 'nothing to explain' : titleOf(first)}`,
+    toneOf(diagnosis),
+    diagnosis.findings.flatMap((finding, index) => [
       ...(index === 0 ? [] : [divider]),
       ...findingBlocks(cluster, finding, depth),
     ]),
-    nextCommand(...commandsAfterExplanation(cluster, diagnosis.findings)),
-  ]);
+    actions,
+  );
 }
 
+/** What happened, why, what to do: three sentences. Then the rest of it. */
 function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDepth): readonly Block[] {
+  const [why = '', ...more] = sentencesOf(causeOf(finding));
   return [
-    heading(`${SEVERITY_SIGN[finding.severity]} ${finding.title}`),
+    heading(`${SEVERITY_SIGN[finding.severity]} ${titleOf(finding)}`),
+    text(why),
+    text(strong('What to do: '), ...wayParts({ ...finding.way, act: actOf(finding) })),
+    ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...(finding.members.length === 0 ? [] : [note(`About ${listOf(finding.members)}.`)]),
-    text(finding.cause),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),
     ...missingBlocks(cluster, finding.extensionsMissing, depth.names),
-    text(strong('What to do: '), ...withCommands(finding.next)),
   ];
 }
 
@@ -75,7 +87,7 @@ function evidenceBlocks(cluster: string, evidence: readonly Evidence[], most: nu
 
 function evidenceLine(evidence: Evidence): string {
   const at = evidence.at === null ? '' : ` ${shortTime(evidence.at)}`;
-  return `${evidence.member} [${evidence.source}${at}] ${evidence.text}`;
+  return `${evidence.member} [${evidence.source}${at}] ${evidenceWords(evidence)}`;
 }
 
 function missingBlocks(cluster: string, names: readonly string[], most: number): readonly Block[] {

@@ -2,7 +2,7 @@
 import { availabilityOf, type History } from '../../domain/watch/history.ts';
 import { note, table, text } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration, plural, shortTime } from '../words.ts';
+import { describeDuration, plural, shortTime } from '../../words/cards.ts';
 
 const MOST_OUTAGES = 10;
 const MOST_REVISIONS = 20;

@@ -1,10 +1,10 @@
 /** A person's own page: how the clusters stood at the last look, what waits for approval, what is open. Reads, never asks. */
-import type { Incident } from '../../domain/incident.ts';
-import type { Run } from '../../domain/run.ts';
-import type { MemberState } from '../../domain/timeline.ts';
-import { divider, heading, message, mono, nextCommand, note, strong, text, time } from '../build.ts';
-import type { Block, Message, Tone } from '../message.ts';
-import { describeDuration, listOf, plural, RUN_WORDS } from '../words.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { MemberState } from '../../domain/timeline/timeline.ts';
+import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
+import { describeDuration, listOf, plural, standsWords } from '../../words/cards.ts';
 
 export interface HomeView {
   readonly now: number;
@@ -19,6 +19,7 @@ export interface HomeView {
   readonly incidents: readonly Incident[];
   /** Those that wait for somebody or are under way. */
   readonly runs: readonly Run[];
+  readonly actions: readonly Action[];
 }
 
 const MOST_TITLES = 3;
@@ -31,8 +32,7 @@ export function homeMessage(view: HomeView): Message {
     view.incidents.length === 0 ? 'no open incident' : plural(view.incidents.length, 'open incident'),
     waiting.length === 0 ? 'nothing to approve' : `${plural(waiting.length, 'run')} to approve`,
   ].join(', ');
-  const first = view.clusters[0];
-  return message(title, toneOf(view), [
+  const blocks = [
     heading('Lockstep'),
     note(title),
     ...section(
@@ -46,10 +46,10 @@ export function homeMessage(view: HomeView): Message {
     ),
     ...section(
       'Clusters',
-      view.clusters.flatMap((cluster) => clusterBlocks(cluster, view.now)),
+      troubledFirst(view.clusters).flatMap((cluster) => clusterBlocks(cluster, view.now)),
     ),
-    nextCommand(waiting[0] !== undefined ? `approve ${waiting[0].id}` : `status ${first?.name ?? ''}`.trim()),
-  ]);
+  ];
+  return message(title, toneOf(view), blocks, view.actions);
 }
 
 function toneOf({ incidents, runs }: HomeView): Tone {
@@ -63,7 +63,7 @@ function section(title: string, blocks: readonly Block[]): readonly Block[] {
 
 function runBlocks(run: Run, now: number): readonly Block[] {
   const left = run.state === 'awaiting-approval' ? `, ${describeDuration(run.expiresAt - now)} left` : '';
-  return [text(mono(run.id), ` on ${run.cluster}: `, strong(run.strategy), `, ${RUN_WORDS[run.state]}${left}`)];
+  return [text(mono(run.id), ` on ${run.cluster}: `, strong(run.strategy), `, ${standsWords(run)}${left}`)];
 }
 
 function incidentBlock(incident: Incident): Block {
@@ -72,9 +72,29 @@ function incidentBlock(incident: Incident): Block {
   return text(mono(id), ` on ${cluster}: `, strong(title), `, ${state}, ${lead}, since `, time(opened.at));
 }
 
-function clusterBlocks({ name, memory, titles }: HomeView['clusters'][number], now: number): readonly Block[] {
+type ClusterView = HomeView['clusters'][number];
+
+function isServing({ memory }: ClusterView): boolean {
+  return memory !== null && Object.values(memory.states).every((state) => state === 'serving');
+}
+
+/** Those that need somebody come first: a page has an end. */
+function troubledFirst(clusters: HomeView['clusters']): readonly ClusterView[] {
+  const rank = (cluster: ClusterView): number => (isServing(cluster) ? ((cluster.titles ?? []).length > 0 ? 1 : 2) : 0);
+  return clusters.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** One line where all members serve. */
+function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
+  const { name, memory } = cluster;
+  const titles = (cluster.titles ?? []).slice(0, MOST_TITLES);
   if (memory === null) return [text(strong(name), ': not looked at yet')];
+  const ago = `${describeDuration(Math.max(0, now - memory.at))} ago`;
   const states = Object.entries(memory.states);
+  if (isServing(cluster)) {
+    const found = titles.length === 0 ? '' : ` ${titles.join('; ')}.`;
+    return [text(strong(name), `: all ${plural(states.length, 'member')} served ${ago}.${found}`)];
+  }
   const serving = states.filter(([, state]) => state === 'serving').length;
   const troubled = [...new Set(states.map(([, state]) => state))].filter((state) => state !== 'serving');
   const others = troubled.map(
@@ -83,7 +103,7 @@ function clusterBlocks({ name, memory, titles }: HomeView['clusters'][number], n
   const head = `${serving} of ${plural(states.length, 'member')} serving${others.join('')}`;
   return [
     text(strong(name), `: ${head}`),
-    ...(titles ?? []).slice(0, MOST_TITLES).map((title) => note(title)),
-    note(`Looked at ${describeDuration(Math.max(0, now - memory.at))} ago, `, time(memory.at), '.'),
+    ...titles.map((title) => note(title)),
+    note(`Looked at ${ago}, `, time(memory.at), '.'),
   ];
 }

@@ -1,10 +1,15 @@
 /** An incident as a card, as the answer to a change of it, and the list of them; with their data. */
 import type { IncidentData, IncidentsData } from '../../domain/data.ts';
-import { assertNever } from '../../domain/assert-never.ts';
-import type { Incident, IncidentState, Moment } from '../../domain/incident.ts';
-import { fields, heading, message, nextCommand, strong, table, text, time, type Part } from '../build.ts';
-import type { Action, Message, Tone } from '../message.ts';
-import { describeDuration, isoTime, shortTime } from '../words.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import type { Incident, Moment } from '../../domain/incident/incident.ts';
+import { isPending, type Run } from '../../domain/run/run.ts';
+import { shortened } from '../budget.ts';
+import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
+import { clockTime, describeDuration, isoTime, shortTime } from '../../words/cards.ts';
+import { headlineOf, type Standing } from './headline.ts';
+import { approvalBlocks, type PlanView } from './plan.ts';
+import { headOf, progressBlocks, toneOfRun } from './run.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };
@@ -42,35 +47,80 @@ function isoOf(moment: Moment | null): string | null {
   return moment === null ? null : isoTime(moment.at);
 }
 
-/** The card in the channel, edited in place; its thread has the rest. */
-export function incidentMessage(incident: Incident, actions: readonly Action[]): Message {
-  const title = titleOf(incident);
+export interface IncidentView {
+  readonly incident: Incident;
+  /** What each member did at the last look; empty before the first. */
+  readonly standings: readonly Standing[];
+  /** The recovery that is under way or waits for somebody. */
+  readonly run: Run | null;
+  /** What has to be known to approve it, while it waits for that. */
+  readonly plan: PlanView | null;
+  readonly now: number;
+  /** For what is needed now. */
+  readonly actions: readonly Action[];
+}
+
+/** The one place to look: what is wrong, who is on it, what is needed of whom. Edited as things go; its thread has the rest. */
+export function incidentMessage(view: IncidentView): Message {
+  const { incident, run, actions } = view;
+  const title = `${incident.cluster}: ${headOfIncident(view)}`;
   return message(
     title,
-    toneOf(incident),
-    [
-      heading(title),
-      text(strong(incident.title)),
-      fields([
-        ['Severity', incident.severity],
-        ['Lead', incident.lead ?? 'nobody yet'],
-        ['Opened', whenBy(incident.opened)],
-        ['Acknowledged', incident.acknowledged === null ? null : whenBy(incident.acknowledged)],
-        ['Mitigated', incident.mitigated === null ? null : whenBy(incident.mitigated)],
-        ['Resolved', incident.resolved === null ? null : whenBy(incident.resolved)],
-        ['Took', tookOf(incident)],
-        ['Runs', incident.runs.length === 0 ? null : incident.runs.join(', ')],
-        ['Summary', incident.summary],
-      ]),
-      nextCommand(...commandsAfterIncident(incident)),
-    ],
+    run === null ? toneOf(incident) : toneOfRun(run),
+    [heading(title), ...storyOf(view), ...(run === null ? [] : runBlocks(view, run)), ownersNote(view)],
     actions,
   );
 }
 
-/** What a person is told who changed it; the card says the rest. */
-export function incidentAnswer(words: string, incident: Incident): Message {
-  return message(words, toneOf(incident), [text(words), nextCommand(...commandsAfterIncident(incident))]);
+function headOfIncident({ incident, run, standings }: IncidentView): string {
+  if (run !== null) return headOf(run);
+  if (incident.state === 'resolved') return `resolved, after ${lastedOf(incident)}`;
+  const down = headlineOf(standings);
+  if (incident.state === 'mitigated') return down ?? `in step again, after ${lastedOf(incident)}`;
+  const what = down ?? shortened(incident.title, LONGEST_HEAD);
+  return incident.lead === null ? `${what}. Nobody on it yet` : what;
+}
+
+/** In characters; the whole title stands below. */
+const LONGEST_HEAD = 90;
+
+/** What it is about, as far as the first line does not say it. Under way, how it goes counts more. */
+function storyOf({ incident, run, standings }: IncidentView): readonly Block[] {
+  const down = headlineOf(standings);
+  if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
+  const isSaid = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
+  if (isSaid && incident.title.length <= LONGEST_HEAD) return [];
+  return [
+    text(shortened(run === null || down === null ? incident.title : `${down}. ${incident.title}`, LONGEST_STORY)),
+  ];
+}
+
+/** In characters: four lines of a phone. */
+const LONGEST_STORY = 170;
+
+/** Lines: its own card in the thread has more of it. */
+const MOST_EXPLANATION = 3;
+
+function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
+  return plan === null ? progressBlocks(run, now, MOST_EXPLANATION) : approvalBlocks(plan);
+}
+
+/** What it was, who is on it, how bad, since when. */
+function ownersNote({ incident, now }: IncidentView): Block {
+  const { lead, severity, opened, summary, id } = incident;
+  const parts = [
+    summary,
+    lead === null ? null : `${lead} is on it`,
+    `${severity}, since ${clockTime(opened.at, now)}`,
+    id,
+  ];
+  return note(parts.filter((part) => part !== null).join(' · '));
+}
+
+/** What a person is told who changed it; the card says the rest, and `place` where it stands if that is elsewhere. */
+export function incidentAnswer(words: string, incident: Incident, place: readonly Part[] = []): Message {
+  const where = place.length === 0 ? [] : [text(...place)];
+  return message(words, toneOf(incident), [text(words), ...where, nextCommand(...commandsAfterIncident(incident))]);
 }
 
 export function incidentsMessage(incidents: readonly Incident[], cluster: string | null): Message {
@@ -99,31 +149,14 @@ export function incidentsMessage(incidents: readonly Incident[], cluster: string
   ]);
 }
 
-const STATE_WORDS: Readonly<Record<IncidentState, string>> = {
-  open: 'open, nobody has taken it yet',
-  acknowledged: 'being worked on',
-  mitigated: 'mitigated',
-  resolved: 'resolved',
-};
-
-function titleOf(incident: Incident): string {
-  return `Incident ${incident.id} on ${incident.cluster}: ${STATE_WORDS[incident.state]}`;
-}
-
 function toneOf({ state, severity }: Incident): Tone {
   if (state === 'resolved' || state === 'mitigated') return 'good';
   return severity === 'minor' ? 'warning' : 'danger';
 }
 
-function whenBy({ at, by }: Moment): readonly Part[] {
-  return [time(at), ` by ${by}`];
-}
-
-function tookOf({ opened, mitigated, resolved }: Incident): string | null {
-  const end = mitigated ?? resolved;
-  return end === null
-    ? null
-    : `${describeDuration(end.at - opened.at)} until ${mitigated === null ? 'resolved' : 'mitigated'}`;
+/** Until its harm was over. */
+function lastedOf({ opened, mitigated, resolved }: Incident): string {
+  return describeDuration((mitigated ?? resolved ?? opened).at - opened.at);
 }
 
 function commandsAfterIncident({ state, id, cluster }: Incident): readonly string[] {

@@ -1,16 +1,6 @@
 /** What one could type after a look at a cluster. Pure; chooses a command, judges nothing. */
-import type { FindingKind, Severity } from '../../domain/finding.ts';
-
-const NO_RECOVERY: ReadonlySet<FindingKind> = new Set([
-  'member-unreachable',
-  'auth-failed',
-  'host-key-changed',
-  'sudo-refused',
-  'lxd-missing',
-  'not-clustered',
-  'not-a-snap',
-  'probe-incomplete',
-]);
+import { traitsOf } from '../../domain/finding/finding-kinds.ts';
+import type { FindingKind, Severity } from '../../domain/finding/finding.ts';
 
 export interface FindingHead {
   readonly kind: FindingKind;
@@ -21,7 +11,7 @@ export interface FindingHead {
 export function commandsAfterStatus(cluster: string, findings: readonly FindingHead[]): readonly string[] {
   const worst = findings[0];
   if (worst === undefined || worst.kind === 'in-step') return [`timeline ${cluster}`];
-  if (NO_RECOVERY.has(worst.kind)) return ['doctor', `explain ${cluster}`];
+  if (traitsOf(worst.kind).recoverable === false) return ['doctor', `explain ${cluster}`];
   if (worst.severity === 'info' || isUnsure(findings)) return [`explain ${cluster}`];
   return [`explain ${cluster}`, `recover ${cluster}`];
 }
@@ -29,7 +19,7 @@ export function commandsAfterStatus(cluster: string, findings: readonly FindingH
 export function commandsAfterExplanation(cluster: string, findings: readonly FindingHead[]): readonly string[] {
   const worst = findings[0];
   if (worst === undefined || worst.kind === 'in-step') return [`timeline ${cluster}`];
-  if (NO_RECOVERY.has(worst.kind) || isUnsure(findings)) return ['doctor'];
+  if (traitsOf(worst.kind).recoverable === false || isUnsure(findings)) return ['doctor'];
   return worst.severity === 'info' ? [`status ${cluster}`] : [`recover ${cluster}`];
 }
 

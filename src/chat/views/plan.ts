@@ -3,8 +3,15 @@
  * rolled back, who may approve and until when. Owns the card and its `data`.
  */
 import type { PlanData } from '../../domain/data.ts';
-import { isBreakGlass, type Alternative, type Plan } from '../../domain/plan.ts';
-import type { ApprovalRecord, CompiledStep } from '../../domain/run.ts';
+import { momentWords } from '../../words/spans.ts';
+import { isBreakGlass, takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import type { Lapsed } from '../../domain/policy/standing.ts';
+import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
+import { lapsedWords } from '../../words/access.ts';
+import { planWords } from '../../words/plans/index.ts';
+import { stageTitle } from '../../words/plans/stages.ts';
+import { takeOverWords } from '../../words/plans/take-over.ts';
+import { STRATEGY_WORDS } from '../../words/strategies.ts';
 import {
   code,
   fields,
@@ -18,11 +25,11 @@ import {
   strong,
   table,
   text,
-  time,
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { isoTime, listOf, STRATEGY_WORDS } from '../words.ts';
+import { clockTime, describeDuration, isoTime, listOf, shortVersion } from '../../words/cards.ts';
+import { briefOf, type UpgradeAside } from './brief.ts';
 
 export interface PlanView {
   /** Null for a dry run. */
@@ -34,12 +41,17 @@ export interface PlanView {
   readonly expiresAt: number | null;
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
+  readonly upgrade?: UpgradeAside;
   readonly requestedBy: string;
   readonly reason: string | null;
   readonly approvals: readonly ApprovalRecord[];
+  /** Approvals that were given and do not count any more. */
+  readonly lapsed?: readonly Lapsed[];
   readonly required: number;
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
+  /** When it is shown, ms. */
+  readonly now: number;
   readonly actions: readonly Action[];
 }
 
@@ -54,6 +66,7 @@ export function planData(view: PlanView): PlanData {
     strategy: view.plan.strategy,
     digest: view.digest,
     expiresAt: view.expiresAt === null ? null : isoTime(view.expiresAt),
+    startsAt: view.plan.startsAt === undefined ? null : isoTime(view.plan.startsAt),
     recommended: view.recommended,
     alternatives: view.alternatives.map(({ strategy, possible, why }) => ({ strategy, possible, why })),
     steps: view.compiled.map(({ id, member, text: words }) => ({
@@ -66,52 +79,77 @@ export function planData(view: PlanView): PlanData {
   };
 }
 
+/** What one has to know to decide, on one screen of a phone; the rest is in `planDetailMessage`. */
 export function planMessage(view: PlanView): Message {
-  const { plan } = view;
+  const { plan, run } = view;
   const title = titleOf(view);
   return message(
     title,
-    isBreakGlass(plan.strategy) ? 'danger' : 'info',
+    takesGlass(plan) ? 'danger' : run === null ? 'info' : 'warning',
     [
       heading(title),
       ...loudWords(plan),
-      text(strong(plan.strategy), `: ${STRATEGY_WORDS[plan.strategy]}.${view.recommended ? ' Recommended.' : ''}`),
-      fields([
-        ['Asked for by', view.reason === null ? view.requestedBy : `${view.requestedBy}: ${view.reason}`],
-        ['Outage', plan.outage],
-        ['Instances', plan.instances],
-        ['Can’t be undone', plan.irreversible.length === 0 ? 'nothing' : plan.irreversible.join(' ')],
-        ['If it goes wrong', plan.rollback],
-      ]),
-      ...plan.warnings.map((warning) => text(`! ${warning}`)),
-      stagesTable(plan),
-      ...statements(plan),
-      ...exactTexts(view.compiled).map(folded),
-      ...(plan.around === undefined ? [] : [note(`On the members: ${plan.around.join(' ')}`)]),
-      ...otherWays(view),
       ...approvalBlocks(view),
-      nextStep(view),
+      text(askedWords(view)),
+      fields([...startFields(plan), ...briefOf(plan, view.upgrade)]),
+      ...(run === null ? [nextCommand(askedFor(plan))] : [note(`${run} · ${plan.strategy}`)]),
     ],
     view.actions,
   );
 }
 
-function titleOf({ run, plan }: PlanView): string {
-  const glass = isBreakGlass(plan.strategy) ? 'BREAK-GLASS: ' : '';
-  if (run === null) return `${glass}Plan for ${plan.cluster}, not asked for yet`;
-  return `${glass}Recovery of ${plan.cluster}: ${run} waits for approval`;
+/** All of it: every step to the letter, every warning, why no other way was taken. */
+export function planDetailMessage(view: PlanView): Message {
+  const { plan } = view;
+  const words = planWords(plan);
+  const title = view.run === null ? `The plan for ${plan.cluster} in full` : `${view.run}: the plan in full`;
+  // Its own button would only say the same again.
+  const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
+  const blocks = [
+    heading(title),
+    text(strong(plan.strategy), `: ${STRATEGY_WORDS[plan.strategy].does}.${view.recommended ? ' Recommended.' : ''}`),
+    fields([
+      ['Outage', words.outage],
+      ['Instances', words.instances],
+      ['Can’t be undone', words.irreversible.length === 0 ? 'nothing' : words.irreversible.join(' ')],
+      ['If it goes wrong', words.rollback],
+    ]),
+    ...words.warnings.map((warning) => text(`! ${warning}`)),
+    stagesTable(plan),
+    ...statements(plan),
+    ...exactTexts(view.compiled).map(folded),
+    ...(words.around.length === 0 ? [] : [note(`On the members: ${words.around.join(' ')}`)]),
+    ...otherWays(view),
+    note(`Digest ${view.digest.slice(0, 12)}: an approval covers these very texts.`),
+  ];
+  return message(title, 'neutral', blocks, actions);
+}
+
+function titleOf({ run, plan, approvals }: PlanView): string {
+  return `${plan.cluster}: ${run === null ? 'a plan, not asked for yet' : waitsWords(plan, approvals.length > 0)}`;
+}
+
+/** Break-glass is loud from the first line on. */
+export function waitsWords(plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade'>, isHalf: boolean): string {
+  const what = plan.upgrade === undefined ? 'a recovery' : `an upgrade to LXD ${shortVersion(plan.upgrade.version)}`;
+  return `${takesGlass(plan) ? 'BREAK-GLASS: ' : ''}${what} waits for ${isHalf ? 'one more approval' : 'approval'}`;
+}
+
+function startFields({ startsAt }: Plan): readonly (readonly [string, string])[] {
+  return startsAt === undefined ? [] : [['Starts', momentWords(startsAt)]];
+}
+
+function askedWords({ requestedBy, reason }: PlanView): string {
+  return reason === null ? `${requestedBy} asked for it.` : `${requestedBy} asked: “${reason}”`;
 }
 
 /** First of all, before anybody reads on. */
-function loudWords({ strategy, givenUp }: Plan): readonly Block[] {
-  if (!isBreakGlass(strategy)) return [];
-  const who = givenUp === undefined ? 'a member' : givenUp.member;
-  return [
-    text(
-      strong(`This gives ${who} up.`),
-      ' It is never recommended, and takes a person who is named for it, with a reason.',
-    ),
-  ];
+function loudWords({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
+  const holders = takesOver.map((holder) =>
+    text(strong(`This takes the cluster over from ${holder.installation}. `), takeOverWords(holder)),
+  );
+  if (!isBreakGlass(strategy)) return holders;
+  return [...holders, text(strong(`This gives ${givenUp?.member ?? 'a member'} up.`), ' It is never recommended.')];
 }
 
 function stagesTable(plan: Plan): Block {
@@ -119,7 +157,7 @@ function stagesTable(plan: Plan): Block {
     ['', 'what', 'where', 'at most'],
     plan.stages.map((stage, index) => [
       String(index + 1),
-      stage.title,
+      stageTitle(plan, stage),
       stage.steps.map((step) => step.member).join(', '),
       `${Math.ceil(Math.max(0, ...stage.steps.map((step) => step.timeoutMs)) / 1000)} s`,
     ]),
@@ -181,32 +219,50 @@ function otherWays({ alternatives, run, plan }: PlanView): readonly Block[] {
   ];
 }
 
-function approvalBlocks(view: PlanView): readonly Block[] {
-  if (view.expiresAt === null) return [note(`A dry run: nothing was asked for. Digest ${view.digest.slice(0, 12)}.`)];
+/** What is needed of whom, until when. */
+export function approvalBlocks(view: PlanView): readonly Block[] {
+  if (view.expiresAt === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
-  const glass = isBreakGlass(view.plan.strategy);
-  const who: readonly Part[] = [
-    glass
-      ? 'Needs one break-glass approval, with a reason, '
-      : `Needs ${view.required === 1 ? 'one approval' : `${view.required} approvals`} `,
-    view.allowRequester ? 'from ' : 'by somebody else than the person who asked, from ',
-    ...(view.approvers.length === 0
-      ? [`nobody: ${glass ? 'approvals.breakGlass is empty' : 'no approver is configured'}`]
-      : people(view.approvers)),
-    ', until ',
-    time(view.expiresAt),
-    `. Digest ${view.digest.slice(0, 12)}; the exact text of every step: `,
-    mono(`/lxd runs ${view.run ?? ''} --text`),
+  const left = Math.max(1, view.required - given.length);
+  const needs = takesGlass(view.plan)
+    ? 'Needs a break-glass approval, with a reason, by '
+    : `Needs ${left === 1 ? 'one approval' : `${left} approvals`} by `;
+  const soFar = given.length === 0 ? '' : `Approved by ${listOf(given.map((record) => record.describedAs))}. `;
+  const lapsed = view.lapsed ?? [];
+  return [
+    text(
+      soFar,
+      needs,
+      ...whoMay(view),
+      `, until ${clockTime(view.expiresAt, view.now)} (${minutesLeft(view.expiresAt - view.now)}).`,
+    ),
+    ...(lapsed.length === 0 ? [] : [text(lapsedWords(lapsed.map(({ says }) => says)))]),
   ];
-  const soFar =
-    given.length === 0 ? [] : [text(`Approved so far by ${listOf(given.map((record) => record.describedAs))}.`)];
-  return [text(...who), ...soFar];
 }
 
-function nextStep(view: PlanView): Block {
-  const { run, plan } = view;
-  if (run === null) return nextCommand(`recover ${plan.cluster} --strategy ${plan.strategy}`);
-  const stop = plan.instancesStopped > 0 ? ` --confirm-stop ${plan.instancesStopped}` : '';
-  const glass = isBreakGlass(plan.strategy) ? ' --break-glass "reason"' : '';
-  return nextCommand(`approve ${run}${stop}${glass}`, `reject ${run}`);
+/** Somebody has to hurry: as of when the card was written. */
+function minutesLeft(ms: number): string {
+  return describeDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+}
+
+/** Names on a card; a longer list is told by its number. */
+const MOST_APPROVERS = 3;
+
+function whoMay({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
+  if (approvers.length === 0) {
+    return [`nobody: ${takesGlass(plan) ? 'approvals.breakGlass is empty' : 'no approver is configured'}`];
+  }
+  return [...people(approvers, MOST_APPROVERS, 'or'), ...(allowRequester ? [] : [`, not by ${requestedBy}`])];
+}
+
+/** What asks for this very plan: without its target the same strategy may lead the other way. */
+function askedFor({ cluster, strategy, to, undoes, instancesPolicy, startsAt, takesOver }: Plan): string {
+  return [
+    strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`,
+    ...(to === undefined ? [] : [`--to ${to}`]),
+    ...(undoes === undefined ? [] : [`--of ${undoes.run}`]),
+    ...(instancesPolicy === 'keep' ? [] : [`--instances ${instancesPolicy}`]),
+    ...(startsAt === undefined ? [] : [`--at "${momentWords(startsAt)}"`]),
+    ...(takesOver === undefined ? [] : ['--take-over']),
+  ].join(' ');
 }

@@ -4,24 +4,19 @@
  */
 import type { StatusData } from '../../domain/data.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnose/types.ts';
-import type { Severity } from '../../domain/finding.ts';
-import type { TimelineEntry } from '../../domain/timeline.ts';
-import { orderTimeline } from '../../domain/timeline-order.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import { releaseOf } from '../../domain/facts/release.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { History } from '../../domain/watch/history.ts';
-import { heading, message, nextCommand, note, strong, table, text, time } from '../build.ts';
-import type { Block, Message, Tone } from '../message.ts';
-import {
-  DAEMON_SIGN,
-  describeDuration,
-  isoTime,
-  listOf,
-  orUnknown,
-  plural,
-  SEVERITY_SIGN,
-  shortTime,
-} from '../words.ts';
+import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
+import { fitting, linesOf, PHONE_WIDTH, shortened } from '../budget.ts';
+import { heading, message, note, table, text } from '../build.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
+import { clockTime, describeDuration, isoTime, listOf, plural, shortTime } from '../../words/cards.ts';
+import { headlineOf, standingsOf } from './headline.ts';
 import { historyBlocks } from './history.ts';
-import { commandsAfterStatus } from './next.ts';
+import { memberRows } from './members.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -30,12 +25,7 @@ export interface StatusView {
   /** When the probe ended, ms. */
   readonly at: number;
   readonly tookMs: number;
-  /** What the timeline holds of the asked span, or null when none was asked for. */
-  readonly since: {
-    readonly ms: number;
-    readonly entries: readonly TimelineEntry[];
-    readonly history: History;
-  } | null;
+  readonly actions: readonly Action[];
 }
 
 export function statusData(cluster: string, diagnosis: Diagnosis): StatusData {
@@ -43,7 +33,10 @@ export function statusData(cluster: string, diagnosis: Diagnosis): StatusData {
   return {
     kind: 'status',
     cluster,
-    findings: diagnosis.findings.map(({ kind, severity, members, title }) => ({ kind, severity, members, title })),
+    findings: diagnosis.findings.map((finding) => {
+      const { kind, severity, members } = finding;
+      return { kind, severity, members, title: titleOf(finding) };
+    }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
   };
@@ -65,18 +58,15 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
 }
 
 export function statusMessage(view: StatusView): Message {
-  const { cluster, diagnosis } = view;
-  const title = `${cluster}: ${describeHealth(diagnosis)}`;
-  return message(title, toneOf(diagnosis), [
-    heading(title),
-    ...(view.description === null ? [] : [note(view.description)]),
-    ...diagnosis.findings.map(findingLine),
-    ...membersTable(diagnosis),
-    ...legend(diagnosis),
-    ...sinceBlocks(view),
-    rowsNote(view),
-    nextCommand(...commandsAfterStatus(cluster, diagnosis.findings)),
-  ]);
+  const { cluster, diagnosis, actions } = view;
+  const title = `${cluster}: ${headOf(diagnosis)}`;
+  const story = storyOf(diagnosis);
+  return message(
+    title,
+    toneOf(diagnosis),
+    [heading(title), ...story.shown.map((each) => text(each)), ...rowsOf(diagnosis), readNote(view, story)],
+    actions,
+  );
 }
 
 /** While members are being asked: one line, and no data, since nothing is known yet. */
@@ -99,22 +89,18 @@ export function askedMessage(cluster: string): Message {
   return message(`${cluster}: the members were asked; what came of it is the next card.`, 'neutral', []);
 }
 
-function describeHealth(diagnosis: Diagnosis): string {
-  const first = diagnosis.findings[0];
-  if (first === undefined || first.kind === 'in-step') return 'in step';
-  const count = (severity: Severity): number =>
-    diagnosis.findings.filter((finding) => finding.severity === severity).length;
-  const shown = (['critical', 'warning', 'info'] as const)
-    .filter((severity) => count(severity) > 0)
-    .map((severity) => countOf(count(severity), severity));
-  const head =
-    first.severity === 'critical' ? 'needs attention' : first.severity === 'warning' ? 'works, with warnings' : 'fine';
-  return `${head} (${shown.join(', ')})`;
+/** The finding that the first line tells in its own words: where every member serves, and it is short enough. */
+function findingInHead({ findings: [worst] }: Diagnosis): Finding | null {
+  if (worst === undefined || worst.severity === 'info') return null;
+  return linesOf(plainTitleOf(worst)) <= MOST_TITLE_LINES ? worst : null;
 }
 
-function countOf(count: number, severity: Severity): string {
-  if (severity === 'critical') return `${count} critical`;
-  return plural(count, severity === 'info' ? 'note' : 'warning');
+function headOf(diagnosis: Diagnosis): string {
+  const down = headlineOf(standingsOf(diagnosis));
+  if (down !== null) return down;
+  const told = findingInHead(diagnosis);
+  if (told !== null) return plainTitleOf(told);
+  return toneOf(diagnosis) === 'good' ? 'in step' : 'works, and needs attention';
 }
 
 export function toneOf(diagnosis: Diagnosis): Tone {
@@ -122,86 +108,50 @@ export function toneOf(diagnosis: Diagnosis): Tone {
   return worst === 'critical' ? 'danger' : worst === 'warning' ? 'warning' : 'good';
 }
 
-function findingLine(finding: Diagnosis['findings'][number]): Block {
-  return text(`${SEVERITY_SIGN[finding.severity]} `, strong(finding.title));
+/** Of a title that stands in the first line, and of what is told below it. */
+const MOST_TITLE_LINES = 2;
+const MOST_STORY_LINES = 3;
+
+interface Story {
+  readonly shown: readonly string[];
+  /** Findings that it leaves out. */
+  readonly more: number;
 }
 
-interface Column {
-  readonly name: string;
-  readonly of: (member: MemberAssessment) => string;
+/** The worst finding in its own words, and as many of the others as fit; without what the first line says. */
+function storyOf(diagnosis: Diagnosis): Story {
+  const isDown = headlineOf(standingsOf(diagnosis)) !== null;
+  const inHead = isDown ? null : findingInHead(diagnosis);
+  const titles = diagnosis.findings
+    .filter((finding) => finding !== inHead && !(isDown && finding.kind === 'member-unreachable'))
+    .map((finding) => shortened(plainTitleOf(finding), MOST_STORY_LINES * (PHONE_WIDTH - 3)));
+  const shown = fitting(titles, MOST_STORY_LINES);
+  return { shown, more: titles.length - shown.length };
 }
 
-const ALWAYS: readonly Column[] = [
-  { name: 'member', of: ({ member }) => member },
-  { name: 'daemon', of: ({ phase, reachable }) => (reachable ? DAEMON_SIGN[phase] : '? no answer') },
-  { name: 'extensions', of: extensionsCell },
-  { name: 'recorded', of: recordedCell },
-];
-
-/** Said once below the table where all members have the same. */
-const OFTEN_THE_SAME: readonly Column[] = [
-  { name: 'version', of: ({ version }) => orUnknown(version) },
-  { name: 'rev', of: ({ revision }) => orUnknown(revision) },
-  { name: 'schema', of: ({ installed }) => orUnknown(installed?.schema ?? null) },
-  { name: 'instances', of: ({ instances }) => orUnknown(instances) },
-];
-
-function membersTable({ members }: Diagnosis): readonly Block[] {
-  const answered = members.filter(({ reachable }) => reachable);
-  const isSame = ({ of }: Column): boolean => answered.length > 1 && new Set(answered.map(of)).size === 1;
-  const columns = [...ALWAYS, ...OFTEN_THE_SAME.filter((column) => !isSame(column))];
-  const [first] = answered;
-  const same = first === undefined ? [] : OFTEN_THE_SAME.filter(isSame).map(({ name, of }) => `${name} ${of(first)}`);
-  return [
-    table(
-      columns.map(({ name }) => name),
-      members.map((member) => columns.map(({ of }) => of(member))),
-    ),
-    ...(same.length === 0
-      ? []
-      : [
-          note(
-            `The same on every member${answered.length < members.length ? ' that answered' : ''}: ${same.join(', ')}.`,
-          ),
-        ]),
-  ];
-}
-
-/** An assumed number is marked: it stands in the release table, nobody read it on the member. */
-function extensionsCell(member: MemberAssessment): string {
-  if (member.installed === null) return '?';
-  return `${member.installed.extensions}${member.installed.source === 'table' ? ' (assumed)' : ''}`;
-}
-
-function recordedCell(member: MemberAssessment): string {
-  if (member.row === null) return '?';
-  const differs = member.installed !== null && member.installed.extensions !== member.row.apiExtensions;
-  return `${member.row.apiExtensions}${differs ? ' ≠' : ''}`;
-}
-
-function legend(diagnosis: Diagnosis): readonly Block[] {
-  const differs = diagnosis.members.some((member) => recordedCell(member).endsWith('≠'));
-  if (!differs) return [];
-  return [
-    note(
-      '“extensions” is what the installed LXD knows; “recorded” is what the cluster database has written down for that member. ' +
-        'A member marked ≠ has two different numbers, and LXD compares them at every start.',
-    ),
-  ];
+/** Members that all serve what is recorded for them need no row each. */
+function rowsOf({ members }: Diagnosis): readonly Block[] {
+  const rows = memberRows(members);
+  const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
+  return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
 /** Of the asked span; the timeline has them all. */
 const MOST_ENTRIES = 30;
 const LONGEST_ENTRY = 160;
 
-function sinceBlocks(view: StatusView): readonly Block[] {
-  if (view.since === null) return [];
-  const { ms, entries, history } = view.since;
-  return [
-    text(`In the last ${describeDuration(ms)}:`),
-    ...historyBlocks(history),
-    ...entryBlocks(view.cluster, entries),
-  ];
+export interface PastView {
+  readonly cluster: string;
+  /** The span that was asked for. */
+  readonly ms: number;
+  readonly entries: readonly TimelineEntry[];
+  readonly history: History;
+}
+
+/** In the thread of the card: what the timeline holds of that span. */
+export function pastMessage({ cluster, ms, entries, history }: PastView): Message {
+  const title = `${cluster}: the last ${describeDuration(ms)}`;
+  return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...entryBlocks(cluster, entries)]);
 }
 
 /** By when they happened. Who changed revision stands above already. */
@@ -225,19 +175,37 @@ function cut(words: string): string {
   return words.length > LONGEST_ENTRY ? `${words.slice(0, LONGEST_ENTRY - 1).toWellFormed()}…` : words;
 }
 
-function rowsNote(view: StatusView): Block {
-  const { rows } = view.diagnosis;
-  const took = `Read at `;
-  const tail = `, in ${describeDuration(view.tookMs)}. `;
-  if (rows === null) return note(took, time(view.at), tail, 'No member could give the cluster’s own records.');
-  if (rows.source === 'live')
-    return note(took, time(view.at), tail, `Records from the live database, through ${rows.member}.`);
-  return note(
-    took,
-    time(view.at),
-    tail,
-    `Records from a copy on the disk of ${rows.member}, written `,
-    time(rows.at),
-    `: nobody could be asked.`,
+/** What is the same on all of them, and how fresh it is. */
+function readNote({ description, diagnosis, at, tookMs }: StatusView, { more }: Story): Block {
+  const isWell = toneOf(diagnosis) === 'good';
+  const parts = [
+    more === 0 ? null : plural(more, 'more finding'),
+    sameBuild(diagnosis),
+    runningInstances(diagnosis),
+    `read ${clockTime(at, at)} in ${describeDuration(tookMs)}, ${sourceOf(diagnosis, at)}`,
+    isWell ? description : null,
+  ];
+  return note(parts.filter((part) => part !== null).join(' · '));
+}
+
+function sameBuild({ members }: Diagnosis): string | null {
+  const answered = members.filter(({ reachable }) => reachable);
+  const builds = new Set(
+    answered.map(({ version, revision }) => `${releaseOf(version ?? '') ?? '?'} rev ${revision ?? '?'}`),
   );
+  const [only] = builds;
+  return builds.size === 1 && only !== undefined ? only : null;
+}
+
+function runningInstances({ members }: Diagnosis): string | null {
+  const known = members.flatMap(({ instances }) => (instances === null ? [] : [instances]));
+  const total = known.reduce((sum, each) => sum + each, 0);
+  if (known.length === 0 || (total === 0 && known.length < members.length)) return null;
+  return `${known.length < members.length ? 'at least ' : ''}${plural(total, 'instance')}`;
+}
+
+function sourceOf({ rows }: Diagnosis, at: number): string {
+  if (rows === null) return 'without the cluster’s own records';
+  if (rows.source === 'live') return `live through ${rows.member}`;
+  return `records from ${rows.member}’s disk, ${describeDuration(Math.max(0, at - rows.at))} old`;
 }

@@ -1,7 +1,11 @@
 /** The timeline as a card, and one entry as a line in a run's thread. */
 import type { TimelineData } from '../../domain/data.ts';
-import { describeEntries, orderTimeline, type OrderedEntry } from '../../domain/timeline-order.ts';
-import { BREAK_GLASS_MARK, type TimelineEntry } from '../../domain/timeline.ts';
+import { saysOf } from '../../domain/timeline/older-texts.ts';
+import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { entryWords } from '../../words/runs/run.ts';
+import { entryNumbersWords } from '../../words/entries.ts';
+import { shortened } from '../budget.ts';
 import {
   code,
   heading,
@@ -16,8 +20,8 @@ import {
   time,
   withCommands,
 } from '../build.ts';
-import type { Block, Message } from '../message.ts';
-import { describeDuration, isoTime, plural, shortTime } from '../words.ts';
+import type { Action, Block, Message, Tone } from '../message.ts';
+import { describeDuration, isoTime, plural, shortTime } from '../../words/cards.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -92,6 +96,8 @@ export interface FileView {
   readonly file: string;
   readonly bytes: number;
   readonly entries: number;
+  /** How many there are; only the newest may be in the file. */
+  readonly all: number;
   readonly range: { readonly from: number; readonly to: number } | null;
   /** Of the whole chain. */
   readonly head: { readonly sequence: number; readonly hash: string } | null;
@@ -100,7 +106,7 @@ export interface FileView {
 }
 
 export function fileMessage(view: FileView): Message {
-  const { about, format, file, bytes, entries, range, head, isPicture, next } = view;
+  const { about, format, file, bytes, entries, all, range, head, isPicture, next } = view;
   const title = `Timeline of ${about} as ${format}: ${plural(entries, 'entry', 'entries')}`;
   const span = range === null ? [] : [text('From ', time(range.from), ' to ', time(range.to), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
@@ -117,6 +123,9 @@ export function fileMessage(view: FileView): Message {
     ...(isPicture ? [{ kind: 'image', alt: `What each member of ${about} did over time`, file } as const] : []),
     ...span,
     text(mono(file), `, ${size}.`),
+    ...(entries < all
+      ? [text(`These are the newest ${entries} of ${all}. The console on Lockstep’s own host writes all of them.`)]
+      : []),
     ...chain,
     nextCommand(next),
   ]);
@@ -188,7 +197,7 @@ function cut(words: string): string {
 function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): string {
   const marks = [
     ...(entry.since === undefined ? [] : [`not so yet ${describeDuration(entry.happenedAt - entry.since)} before`]),
-    ...(entry.includes === undefined ? [] : [`${describeEntries(entry.includes)} led to it`]),
+    ...(entry.includes === undefined ? [] : [`${entryNumbersWords(entry.includes)} led to it`]),
     ...(lateMs === null ? [] : [`recorded ${describeDuration(lateMs)} later`]),
     ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
     ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
@@ -223,9 +232,12 @@ function routineNote(count: number): readonly Block[] {
 }
 
 function wordsOf(entry: TimelineEntry): string {
-  const named = entry.member === null || entry.text.includes(entry.member);
-  const quoted = entry.author === undefined || entry.evidence === null ? '' : ` “${firstLine(entry.evidence)}”`;
-  return `${named ? entry.text : `${entry.member}: ${entry.text}`}${quoted}`;
+  return `${entry.text}${quoteOf(entry)}`;
+}
+
+/** The message that a note is about. */
+function quoteOf({ author, evidence }: TimelineEntry): string {
+  return author === undefined || evidence === null ? '' : ` “${firstLine(evidence)}”`;
 }
 
 function firstLine(evidence: string): string {
@@ -233,22 +245,35 @@ function firstLine(evidence: string): string {
   return line.length > 120 ? `${line.slice(0, 119)}…` : line;
 }
 
-/** Longer words are told by their first sentence where a line has to stand for the whole. */
-const MOST_SUMMARY = 140;
-
-/** One line in the thread of a run's card. */
-export function entryMessage(entry: TimelineEntry): Message {
-  const [words = '', next = ''] = wordsOf(entry).split(/\s*Next: (.*)/s);
-  const isLoud = entry.kind === 'approval-given' && entry.text.startsWith(BREAK_GLASS_MARK);
-  const tone = isLoud || entry.kind === 'run-paused' ? 'danger' : 'neutral';
-  return message(summaryOf(words), tone, [
-    text(time(entry.happenedAt), '  ', ...(isLoud ? [strong(words)] : withCommands(words))),
-    ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
-    ...(next === '' ? [] : [nextWords(next)]),
-  ]);
+/** One line in the thread of a card, which says the rest; the timeline has all of it. */
+export function milestoneMessage(entry: TimelineEntry): Message {
+  const line = shortened(`${entryWords(entry).told}${quoteOf(entry)}`, LONGEST_MILESTONE);
+  return message(line, toneOf(entry), [isLoud(entry) ? text(strong(line)) : text(line)]);
 }
 
-function summaryOf(words: string): string {
-  if (words.length <= MOST_SUMMARY) return words;
-  return /^.{1,140}?\.(?=\s)/s.exec(words)?.[0] ?? words;
+/** Two lines of a phone, in characters. */
+const LONGEST_MILESTONE = 80;
+
+/** Of what has no card: all that is to be said of it, and the next act. */
+export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
+  const { told: first, next } = entryWords(entry);
+  const told = `${first}${quoteOf(entry)}`;
+  const blocks = [
+    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : withCommands(told))),
+    ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
+    ...(next === null ? [] : [nextWords(next)]),
+  ];
+  return message(shortened(told, LONGEST_SUMMARY), toneOf(entry), blocks, actions);
+}
+
+/** In characters; longer words are told by their first sentence where a line has to stand for the whole. */
+const LONGEST_SUMMARY = 140;
+
+/** Somebody broke the glass. */
+function isLoud(entry: TimelineEntry): boolean {
+  return saysOf(entry).some((says) => says.code === 'approved' && says.glass !== null);
+}
+
+function toneOf(entry: TimelineEntry): Tone {
+  return isLoud(entry) || entry.kind === 'run-paused' ? 'danger' : 'neutral';
 }

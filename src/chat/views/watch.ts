@@ -2,7 +2,7 @@
 import type { WatchData } from '../../domain/data.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { describeDuration, isoTime, plural, shortTime } from '../words.ts';
+import { describeDuration, isoTime, plural, shortTime } from '../../words/cards.ts';
 
 export interface WatchedCluster {
   readonly cluster: string;

@@ -3,8 +3,9 @@
  * refresh replaces the first at once and the second only at the restart. Versions are labels that do not determine the count
  * (lxd-facts §6), so the release table comes last, and whoever uses the number can see where it came from.
  */
-import type { BinaryFacts, MemberFacts, MemberObservation } from '../observation.ts';
-import { findRelease, type Release, type ReleaseTable } from '../release.ts';
+import type { BinaryFacts, MemberFacts, MemberObservation } from '../facts/observation.ts';
+import { newestLine } from './log.ts';
+import { findRelease, type Release, type ReleaseTable, trackOf } from '../facts/release.ts';
 import type { CountSource, InstalledCount, RunningCount } from './types.ts';
 
 interface Claim {
@@ -69,10 +70,14 @@ export function runsInstalled(facts: MemberFacts): boolean | null {
   return revision === facts.snap.revision;
 }
 
-/** Whether that binary waits instead of failing (canonical/lxd#15314); null when the release can't be told from label and count. */
+/**
+ * Whether that binary waits instead of failing (canonical/lxd#15314); null when it can't be told. Its own log is believed first: the
+ * line about members that align their versions is only in releases with the fix.
+ */
 export function hasFix(facts: MemberFacts, installed: InstalledCount | null, releases: ReleaseTable): boolean | null {
+  if (newestLine(facts, ['misaligned_wait_new']) !== null && runsInstalled(facts) !== false) return true;
   const labelled = facts.snap === null ? null : findRelease(releases, facts.snap.version);
-  if (labelled === null) return null;
+  if (labelled === null) return facts.snap === null ? null : (trackOf(releases, facts.snap.version)?.hasFix ?? null);
   if (installed === null || installed.extensions === labelled.extensions) return labelled.hasFix;
   return agreedFix(releases.releases.filter((one) => one.series === labelled.series && matches(one, installed)));
 }

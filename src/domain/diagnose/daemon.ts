@@ -2,26 +2,33 @@
  * Daemons that do not serve for a reason other than version skew: stopped, given up by systemd, silent, or failing with another
  * cause. Skew has its rules elsewhere; a crash loop whose newest fatal line is "version is behind" is not named here.
  */
-import type { Evidence, Finding } from '../finding.ts';
-import { isWrapper } from './log.ts';
-import { currentFatal, type ReachedView, type Situation } from './situation.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { commandTo } from '../finding/way.ts';
+import type { LogFact } from '../facts/observation.ts';
+import { kindOfTrouble, lineOf, saidIn } from './causes.ts';
+import { isStoppedByRefresh } from './changes.ts';
+import { isWrapper, newestOf } from './log.ts';
+import { currentFatal, memberNow, type ReachedView, type Situation } from './situation.ts';
+import { heartbeatAgeMs, offlineThresholdMs } from './reach.ts';
 import { clusterWorks, isServing } from './skew.ts';
-import { listNames, logEvidence, namesOf, snapEvidence, verb } from './text.ts';
+import { groupBy, logEvidence, namesOf, rowEvidence, snapEvidence } from './text.ts';
 
 export function daemonRules(situation: Situation): readonly Finding[] {
   return [...down(situation), ...unitTrouble(situation), ...silentSocket(situation), ...otherCauses(situation)];
 }
 
 export function unitEvidence(view: ReachedView): Evidence {
-  const unit = view.facts.unit;
-  const words = [
-    `unit ${unit?.activeState ?? 'unknown'} (${unit?.subState ?? 'unknown'})`,
-    `result ${unit?.result ?? 'unknown'}`,
-    `restarts ${unit?.restarts ?? '?'} then ${unit?.restartsLater ?? '?'}`,
-    `state file ${view.facts.stateFile === null ? 'unknown' : JSON.stringify(view.facts.stateFile.trim())}`,
-    `ready: ${view.facts.ready}`,
-  ];
-  return snapEvidence(view, words.join(', '));
+  const { unit, stateFile, ready } = view.facts;
+  return snapEvidence(view, {
+    shows: 'unit',
+    active: unit?.activeState ?? null,
+    sub: unit?.subState ?? null,
+    result: unit?.result ?? null,
+    restarts: unit?.restarts ?? null,
+    restartsLater: unit?.restartsLater ?? null,
+    stateFile: stateFile?.trim() ?? null,
+    ready,
+  });
 }
 
 function gaveUp(view: ReachedView): boolean {
@@ -33,64 +40,146 @@ function isSwitchedOff(view: ReachedView): boolean {
   return view.facts.snap?.disabled === true || file === 'disabled' || (file?.startsWith('masked') ?? false);
 }
 
+/**
+ * The service is down and the cluster hears that member all the same: it was stopped a moment ago, or another LXD has its address, as one
+ * from apt beside the snap.
+ */
+function isHeard(situation: Situation, view: ReachedView): boolean {
+  const age = heartbeatAgeMs(situation, view);
+  return age !== null && age <= offlineThresholdMs(situation);
+}
+
+/** Not a word in its log for longer than the cluster waits for a member: it was not stopped just now. */
+function isLongSilent(situation: Situation, view: ReachedView): boolean {
+  const last = newestOf(view.facts.log)?.at ?? null;
+  return last !== null && memberNow(view.observation) - last > 3 * offlineThresholdMs(situation);
+}
+
+/** Its service is down since long, and yet it is heard: two that can't both be. */
+function doubles(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
+  if (named.length === 0) return [];
+  return [
+    findingOf(
+      { kind: 'running-differs-from-installed', members: namesOf(named), says: { of: 'another-package' } },
+      {
+        severity: 'critical',
+        evidence: [
+          ...named.map(unitEvidence),
+          ...rowEvidence(
+            situation,
+            named.flatMap((view) => view.row ?? []),
+          ),
+        ],
+        command: commandTo('status', situation.cluster),
+      },
+    ),
+  ];
+}
+
 function down(situation: Situation): readonly Finding[] {
   const named = situation.reached.filter(
-    (view) => view.phase === 'stopped' && view.facts.install !== 'absent' && !gaveUp(view) && !isSwitchedOff(view),
+    (view) =>
+      view.phase === 'stopped' &&
+      view.facts.install !== 'absent' &&
+      !gaveUp(view) &&
+      !isSwitchedOff(view) &&
+      !isStoppedByRefresh(view),
   );
-  if (named.length === 0) return [];
-  const who = listNames(named);
+  const doubled = named.filter((view) => isHeard(situation, view) && isLongSilent(situation, view));
   return [
-    {
-      kind: 'daemon-down',
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
-      members: namesOf(named),
-      title: `LXD is stopped on ${who}`,
-      cause:
-        `The service is not active on ${who} and nothing will start it by itself. ` +
-        `A start compares the versions of all members first: where other findings speak of versions, settle those before starting. ` +
-        `Even a harmless "lxc" command can start a stopped daemon, and with it the instances that start automatically.`,
-      evidence: named.map(unitEvidence),
-      extensionsMissing: [],
-      next: `See whether a start is safe: recover ${situation.cluster} --dry-run`,
-    },
+    ...doubles(situation, doubled),
+    ...stopped(
+      situation,
+      named.filter((view) => !doubled.includes(view)),
+    ),
+  ];
+}
+
+function stopped(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
+  if (named.length === 0) return [];
+  const heard = named.filter((view) => isHeard(situation, view));
+  return [
+    findingOf(
+      { kind: 'daemon-down', members: namesOf(named), says: { of: 'stopped', heard: namesOf(heard) } },
+      {
+        severity: clusterWorks(situation) ? 'warning' : 'critical',
+        evidence: named.map(unitEvidence),
+        command: commandTo('recover', situation.cluster, { 'dry-run': true }),
+      },
+    ),
   ];
 }
 
 function unitTrouble(situation: Situation): readonly Finding[] {
   const failed = situation.reached.filter(gaveUp);
-  const off = situation.reached.filter((view) => !isServing(view) && !gaveUp(view) && isSwitchedOff(view));
+  const off = situation.reached.filter(
+    (view) => !isServing(view) && !gaveUp(view) && isSwitchedOff(view) && !isStoppedByRefresh(view),
+  );
   const severity = clusterWorks(situation) ? 'warning' : 'critical';
   const findings: Finding[] = [];
-  if (failed.length > 0) {
-    findings.push({
-      kind: 'unit-failed-or-disabled',
-      severity,
-      members: namesOf(failed),
-      title: `systemd has given up starting LXD on ${listNames(failed)}`,
-      cause:
-        `LXD failed on ${listNames(failed)} so often or so quickly that systemd stopped trying. ` +
-        `It will not come up by itself, also when the cause is gone: the unit must be reset and started. ` +
-        `The newest fatal line in the log says why it failed.`,
-      evidence: failed.flatMap((view) => [unitEvidence(view), ...fatalEvidence(view)]),
-      extensionsMissing: [],
-      next: `Settle the cause first: explain ${situation.cluster}`,
-    });
-  }
+  for (const group of groupBy(failed, troubleOf)) findings.push(givenUp(situation, group));
+  findings.push(...wontComeBack(situation));
   if (off.length > 0) {
-    findings.push({
-      kind: 'unit-failed-or-disabled',
-      severity,
-      members: namesOf(off),
-      title: `LXD is switched off on ${listNames(off)}`,
-      cause:
-        `The snap or its service is disabled or masked on ${listNames(off)}, so neither a restart nor a reboot brings LXD back. ` +
-        `Somebody did this on purpose; ask before undoing it.`,
-      evidence: off.map(unitEvidence),
-      extensionsMissing: [],
-      next: `Enable it on the host when it is meant to run, then: status ${situation.cluster}`,
-    });
+    findings.push(
+      findingOf(
+        { kind: 'unit-failed-or-disabled', members: namesOf(off), says: { of: 'switched-off', by: switchOf(off) } },
+        { severity, evidence: off.map(unitEvidence), command: commandTo('status', situation.cluster) },
+      ),
+    );
   }
   return findings;
+}
+
+/** What is to be enabled again; null with both kinds, or a mask. */
+function switchOf(off: readonly ReachedView[]): 'snap' | 'sockets' | null {
+  if (off.every(({ facts }) => facts.snap?.disabled === true)) return 'snap';
+  const isPlain = off.every(({ facts }) => facts.snap?.disabled !== true && facts.unit?.unitFileState === 'disabled');
+  return isPlain ? 'sockets' : null;
+}
+
+/** It runs, and what would start it after a reboot is off: a service of a snap that has sockets is enabled and disabled with these. */
+function wontComeBack(situation: Situation): readonly Finding[] {
+  const named = situation.reached.filter((view) => isServing(view) && view.facts.unit?.unitFileState === 'disabled');
+  if (named.length === 0) return [];
+  return [
+    findingOf(
+      { kind: 'unit-failed-or-disabled', members: namesOf(named), says: { of: 'not-after-reboot' } },
+      { severity: 'info', evidence: named.map(unitEvidence), command: commandTo('status', situation.cluster) },
+    ),
+  ];
+}
+
+function troubleOf(view: ReachedView): string {
+  const line = currentFatal(view);
+  return line === null ? '' : kindOfTrouble(line);
+}
+
+/** systemd stopped trying; the newest failed start still says why. */
+function givenUp(situation: Situation, group: readonly ReachedView[]): Finding {
+  const line = group[0] === undefined ? null : currentFatal(group[0]);
+  const why = whyGivenUp(line);
+  return findingOf(
+    {
+      kind: 'unit-failed-or-disabled',
+      members: namesOf(group),
+      says: { of: 'given-up', why, line: line === null || why === 'unread' ? null : lineOf(line) },
+    },
+    {
+      severity: clusterWorks(situation) ? 'warning' : 'critical',
+      evidence: group.flatMap((view) => [unitEvidence(view), ...fatalEvidence(view)]),
+      // Where versions are the cause, a recovery corrects what the database records, and starts it again.
+      command: commandTo(
+        why === 'versions' ? 'recover' : why === 'elsewhere' ? 'explain' : 'status',
+        situation.cluster,
+      ),
+    },
+  );
+}
+
+function whyGivenUp(line: LogFact | null): 'line' | 'versions' | 'elsewhere' | 'unread' {
+  if (line === null || isWrapper(line)) return 'unread';
+  if (!NAMED_ELSEWHERE.has(line.pattern)) return 'line';
+  return line.pattern === 'behind_fatal' ? 'versions' : 'elsewhere';
 }
 
 /** The process lives and does not restart, yet nobody answers on its socket. */
@@ -101,22 +190,17 @@ function silentSocket(situation: Situation): readonly Finding[] {
   });
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'socket-missing',
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
-      members: namesOf(named),
-      title: `LXD runs on ${listNames(named)}, but does not answer on its socket`,
-      cause:
-        `The service is active and its process lives, but its unix socket is missing, refuses, or stays silent. ` +
-        `The socket unit may be stopped, the socket file removed, or the daemon hangs. ` +
-        `Without it neither the local tools nor Lockstep can ask this daemon anything.`,
-      evidence: named.flatMap((view) => [
-        unitEvidence(view),
-        ...view.facts.failedParts.map((part) => snapEvidence(view, `${part.part}: ${part.reason}: ${part.text}`)),
-      ]),
-      extensionsMissing: [],
-      next: `Look at the socket unit on the host, then: status ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'socket-missing', members: namesOf(named), says: {} },
+      {
+        severity: clusterWorks(situation) ? 'warning' : 'critical',
+        evidence: named.flatMap((view) => [
+          unitEvidence(view),
+          ...view.facts.failedParts.map((part) => snapEvidence(view, { shows: 'part', ...part })),
+        ]),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -138,67 +222,51 @@ function otherCauses(situation: Situation): readonly Finding[] {
   const raft = failed.filter(({ line }) => RAFT.has(line.pattern));
   const other = failed.filter((view) => {
     const { line } = view;
-    if (view.phase !== 'crash-looping' && !gaveUp(view)) return false;
+    if (view.phase !== 'crash-looping') return false;
     // Without a cause beside it, "LXD failed to start" says nothing: such a member goes unexplained.
     return !isWrapper(line) && !NAMED_ELSEWHERE.has(line.pattern) && !RAFT.has(line.pattern);
   });
-  const patterns = [...new Set(other.map(({ line }) => line.pattern))];
   return [
     ...raftDamaged(situation, raft),
-    ...patterns.map((pattern) =>
-      otherCause(
-        situation,
-        pattern,
-        other.filter(({ line }) => line.pattern === pattern),
-      ),
-    ),
+    ...groupBy(other, ({ line }) => kindOfTrouble(line)).flatMap((group) => otherCause(situation, group)),
   ];
 }
 
 function raftDamaged(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
   if (named.length === 0) return [];
+  const said = new Set(named.flatMap((view) => currentFatal(view) ?? []).map(saidIn));
   return [
-    {
-      kind: 'raft-damaged',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `The database files on ${listNames(named)} can't be opened`,
-      cause:
-        `LXD fails on ${listNames(named)} before it looks at any version: its database engine can't start from the files on disk. ` +
-        `Damaged files, a full disk or a taken port do that. ` +
-        `Every restart fails in the same way, and no change of the table's content can help. Keep the files as they are and make a copy before anything else.`,
-      evidence: named.flatMap(fatalEvidence),
-      extensionsMissing: [],
-      next: `Check disk and files on the host by hand, then: status ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'raft-damaged',
+        members: namesOf(named),
+        says: { said: said.size === 1 ? [...said].join('') : null },
+      },
+      {
+        severity: 'critical',
+        evidence: named.flatMap(fatalEvidence),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }
 
-/** Words for the causes that log-patterns name; the line itself is in the evidence. */
-const CAUSES: Readonly<Record<string, string>> = {
-  patch_sql_failed: 'a patch file in its database directory holds SQL that fails',
-  patch_apply_failed: 'one of its own built-in updates fails',
-  local_buckets: 'this release refuses storage buckets on local storage',
-  upgrade_path: 'its database is too old for this release',
-  recovery_patch_conflict: 'a patch file and a recovery tarball lie side by side',
-};
-
-function otherCause(situation: Situation, pattern: string, group: readonly ReachedView[]): Finding {
-  const why = CAUSES[pattern] ?? 'its log names a cause that has nothing to do with versions';
-  const who = listNames(group);
-  return {
-    kind: 'crash-loop-other-cause',
-    severity: 'critical',
-    members: namesOf(group),
-    title: `${who} ${verb(group.length, 'fails', 'fail')} at every start, and not because of versions`,
-    cause:
-      `LXD starts and exits again on ${who}: ${why}. ` +
-      `Every restart ends in the same way until that is removed. ` +
-      `A change of recorded versions would not help here, so Lockstep does not offer one.`,
-    evidence: group.flatMap((view) => [...fatalEvidence(view), unitEvidence(view)]),
-    extensionsMissing: [],
-    next: `Read the log line and remove its cause, then: status ${situation.cluster}`,
-  };
+function otherCause(
+  situation: Situation,
+  group: readonly (ReachedView & { readonly line: LogFact })[],
+): readonly Finding[] {
+  const line = group[0]?.line;
+  if (line === undefined) return [];
+  return [
+    findingOf(
+      { kind: 'crash-loop-other-cause', members: namesOf(group), says: { line: lineOf(line) } },
+      {
+        severity: 'critical',
+        evidence: group.flatMap((view) => [...fatalEvidence(view), unitEvidence(view)]),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
+  ];
 }
 
 export function fatalEvidence(view: ReachedView): readonly Evidence[] {

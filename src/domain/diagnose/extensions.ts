@@ -2,7 +2,7 @@
  * Which API extensions a lower binary lacks, by name. Names read from a binary come first, the release table second. Lists are
  * append-only within an LTS series alone, so the answer is a difference of sets, never a slice (lxd-facts §6).
  */
-import { findRelease } from '../release.ts';
+import { findRelease } from '../facts/release.ts';
 import type { ReachedView, Situation } from './situation.ts';
 
 /** Names of the build that counts `higher` (and has `schema`), less those that `lower` has; empty when either list is unknown. */

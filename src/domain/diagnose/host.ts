@@ -1,10 +1,11 @@
 /** The hosts under LXD, as far as they decide whether a repair is safe: clocks, disk, LXCFS, and the cluster's own healing. */
-import type { Finding } from '../finding.ts';
+import { type Finding, findingOf } from '../finding/finding.ts';
+import { commandTo } from '../finding/way.ts';
 import { newestLine } from './log.ts';
 import { CLOCK_LIMIT_MS } from './reach.ts';
 import type { ReachedView, Situation } from './situation.ts';
 import { isServing } from './skew.ts';
-import { apiEvidence, listNames, listOf, logEvidence, namesOf, oneLine, verb } from './text.ts';
+import { apiEvidence, logEvidence, namesOf } from './text.ts';
 
 /** Backup, database and one more copy must fit. */
 const DISK_FACTOR = 3;
@@ -26,9 +27,9 @@ function clockSkew(situation: Situation): readonly Finding[] {
     view.facts.clockOffsetMs === null ? [] : [{ ...view, offsetMs: view.facts.clockOffsetMs }],
   );
   const among = outliers(clocked);
-  if (among.length > 0) return [clockFinding(situation, among, clocked, 'each other')];
+  if (among.length > 0) return [clockFinding(situation, among, clocked, 'members')];
   const here = clocked.filter((view) => Math.abs(view.offsetMs) > CLOCK_LIMIT_MS);
-  if (here.length > 0) return [clockFinding(situation, here, clocked, 'the machine that runs Lockstep')];
+  if (here.length > 0) return [clockFinding(situation, here, clocked, 'here')];
   return logged(situation);
 }
 
@@ -46,27 +47,22 @@ function clockFinding(
   situation: Situation,
   named: readonly Clocked[],
   all: readonly Clocked[],
-  against: string,
+  of: 'members' | 'here',
 ): Finding {
-  const words = named.map((view) => `${view.member} ${seconds(view.offsetMs)}`);
-  return {
-    kind: 'clock-skew',
-    severity: 'warning',
-    members: namesOf(named),
-    title: `Clocks differ by more than 5 s from ${against}: ${listOf(words)}`,
-    cause:
-      `Measured against this machine, the clock of ${listNames(named)} is off. ` +
-      `LXD judges who is alive by comparing clock times between members, so a wrong clock makes a healthy member look offline, and the times of log lines can't be put in order. ` +
-      `A repair with a time limit could also expire at once, so no change is made before the clocks agree.`,
-    evidence: all.map((view) => ({
-      member: view.member,
-      source: 'ssh',
-      at: view.observation.at,
-      text: `clock ${seconds(view.offsetMs)} against this machine`,
-    })),
-    extensionsMissing: [],
-    next: `Set the clocks (NTP), then: status ${situation.cluster}`,
-  };
+  const offsets = named.map(({ member, offsetMs }) => ({ member, offsetMs }));
+  return findingOf(
+    { kind: 'clock-skew', members: namesOf(named), says: { of, offsets } },
+    {
+      severity: 'warning',
+      evidence: all.map((view) => ({
+        member: view.member,
+        source: 'ssh',
+        at: view.observation.at,
+        says: { shows: 'clock', offsetMs: view.offsetMs },
+      })),
+      command: commandTo('status', situation.cluster),
+    },
+  );
 }
 
 /** LXD noticed a difference by itself; measured, there is none any more or it could not be measured. */
@@ -77,24 +73,15 @@ function logged(situation: Situation): readonly Finding[] {
   });
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'clock-skew',
-      severity: 'warning',
-      members: namesOf(named),
-      title: `LXD on ${listNames(named)} has noticed that clocks differ between members`,
-      cause:
-        `LXD logged a difference of more than 5 s between the leader's clock and its own, and the clock could not be measured from here. ` +
-        `Ages of heartbeats can't be trusted while it lasts.`,
-      evidence: named.map(({ member, line }) => logEvidence(member, line)),
-      extensionsMissing: [],
-      next: `Check the clocks (NTP), then: status ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'clock-skew', members: namesOf(named), says: { of: 'logged' } },
+      {
+        severity: 'warning',
+        evidence: named.map(({ member, line }) => logEvidence(member, line)),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
-}
-
-function seconds(offsetMs: number): string {
-  const value = (Math.abs(offsetMs) / 1000).toFixed(1);
-  return offsetMs < 0 ? `${value} s behind` : `${value} s ahead`;
 }
 
 function diskLow(situation: Situation): readonly Finding[] {
@@ -106,30 +93,29 @@ function diskLow(situation: Situation): readonly Finding[] {
   });
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'disk-low',
-      severity: named.some((view) => view.disk.freeBytes < DISK_CRITICAL_BYTES) ? 'critical' : 'warning',
-      members: namesOf(named),
-      title: `Little disk space is left for LXD's database on ${listOf(named.map((view) => `${view.member} (${mebibytes(view.disk.freeBytes)} free)`))}`,
-      cause:
-        `Before any change the database directory is copied, and LXD itself writes segments of 8 MiB: ${DISK_FACTOR} times the size of the database, at least 64 MiB, must be free. ` +
-        `When the disk is full, LXD can't start its database and fails at its next restart.`,
-      evidence: named.map((view) => ({
-        member: view.member,
-        source: 'ssh',
-        at: view.observation.at,
-        text: oneLine(
-          `database ${mebibytes(view.disk.databaseBytes)}, free ${mebibytes(view.disk.freeBytes)}, needed ${mebibytes(view.needed)}`,
-        ),
-      })),
-      extensionsMissing: [],
-      next: `Free some space, then: status ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'disk-low',
+        members: namesOf(named),
+        says: { free: named.map(({ member, disk }) => ({ member, bytes: disk.freeBytes })), factor: DISK_FACTOR },
+      },
+      {
+        severity: named.some((view) => view.disk.freeBytes < DISK_CRITICAL_BYTES) ? 'critical' : 'warning',
+        evidence: named.map((view) => ({
+          member: view.member,
+          source: 'ssh',
+          at: view.observation.at,
+          says: {
+            shows: 'disk',
+            databaseBytes: view.disk.databaseBytes,
+            freeBytes: view.disk.freeBytes,
+            neededBytes: view.needed,
+          },
+        })),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
-}
-
-function mebibytes(bytes: number): string {
-  return `${Math.floor(bytes / 1024 / 1024)} MiB`;
 }
 
 /** Containers that run need their LXCFS; its process was looked for and not found. */
@@ -142,19 +128,14 @@ function lxcfsDead(situation: Situation): readonly Finding[] {
   });
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'lxcfs-dead',
-      severity: 'warning',
-      members: namesOf(named),
-      title: `Instances run on ${listNames(named)}, but LXCFS does not`,
-      cause:
-        `LXCFS gives containers their own view of memory and load, and it was ended under running instances, as a stop of LXD in the middle of a failed start does. ` +
-        `Containers on ${listNames(named)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
-        `Only a restart of those containers repairs them; virtual machines are not affected.`,
-      evidence: named.map((view) => apiEvidence(view, `${view.count} running instances, no LXCFS process`)),
-      extensionsMissing: [],
-      next: `Plan a restart of the containers there; see: explain ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'lxcfs-dead', members: namesOf(named), says: {} },
+      {
+        severity: 'warning',
+        evidence: named.map((view) => apiEvidence(view, { shows: 'no-lxcfs', instances: view.count })),
+        command: commandTo('explain', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -166,20 +147,14 @@ function healingOn(situation: Situation): readonly Finding[] {
   });
   const away = situation.members.filter((view) => !isServing(view));
   if (healing === undefined || away.length === 0) return [];
-  const { threshold } = healing;
   return [
-    {
-      kind: 'healing-on',
-      severity: 'warning',
-      members: namesOf(away),
-      title: `Automatic healing is on (${threshold} s) while ${listNames(away)} ${verb(away.length, 'is', 'are')} not known to serve`,
-      cause:
-        `With cluster.healing_threshold set, LXD evacuates a member that it has not heard of for ${threshold} s and starts its instances elsewhere. ` +
-        `A member whose daemon is down still runs its containers, so an instance could run twice on one volume, which damages data. ` +
-        `Set the threshold to 0 before any repair, and put it back afterwards.`,
-      evidence: [apiEvidence(healing, `cluster.healing_threshold ${threshold}`)],
-      extensionsMissing: [],
-      next: `Settle the other findings; the plan names the setting: recover ${situation.cluster} --dry-run`,
-    },
+    findingOf(
+      { kind: 'healing-on', members: namesOf(away), says: { thresholdS: healing.threshold } },
+      {
+        severity: 'warning',
+        evidence: [apiEvidence(healing, { shows: 'healing', thresholdS: healing.threshold })],
+        command: commandTo('recover', situation.cluster, { 'dry-run': true }),
+      },
+    ),
   ];
 }

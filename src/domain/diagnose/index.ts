@@ -2,9 +2,14 @@
  * From an observation to findings: pure, total, and never more certain than the facts. The rules live beside this file, one group
  * each; this one only gathers, sorts, and says `in-step` when no rule had anything to say.
  */
-import { type Finding, sortFindings } from '../finding.ts';
-import type { ClusterObservation } from '../observation.ts';
-import type { ReleaseTable } from '../release.ts';
+import { traitsOf } from '../finding/finding-kinds.ts';
+import { type Finding, findingOf, sortFindings } from '../finding/finding.ts';
+import type { ClusterObservation } from '../facts/observation.ts';
+import type { ReleaseTable } from '../facts/release.ts';
+import { withOpenWays } from '../planner/way-past.ts';
+import { commandTo } from '../finding/way.ts';
+import { changeRules } from './changes.ts';
+import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
 import { deadRowRules } from './dead-row.ts';
 import { heldRules } from './held.ts';
@@ -21,7 +26,7 @@ import { schemaRules } from './schema.ts';
 import { currentFatal, type MemberView, type Situation, situationOf } from './situation.ts';
 import { snapRules } from './snap.ts';
 import { staleRules } from './stale.ts';
-import { binaryEvidence, describeInstalled, namesOf, rowEvidence } from './text.ts';
+import { binaryEvidence, buildOf, namesOf, rowEvidence } from './text.ts';
 import { askCommand } from './target.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { unexplainedDown } from './unexplained.ts';
@@ -40,120 +45,71 @@ const RULES: readonly Rule[] = [
   membershipRules,
   reachRules,
   quorumRules,
+  contradictionRules,
   daemonRules,
   leftoverRules,
   heldRules,
+  changeRules,
   snapRules,
   hostRules,
   incompleteRules,
 ];
-
-/** Findings that tell of a member without explaining why it does not serve. */
-const SIDE_REMARKS: ReadonlySet<string> = new Set([
-  'auto-refresh-not-held',
-  'clock-skew',
-  'disk-low',
-  'healing-on',
-  'lxcfs-dead',
-  'patch-left-over',
-  'recovery-tarball',
-  'same-count-different-version',
-  'refresh-in-progress',
-  'refresh-blocked-by-lxd',
-  'member-evacuated',
-  'heartbeat-stale',
-  'lxd-debug',
-  'extension-bump-env',
-  'not-a-snap',
-  'unknown-version',
-  'held-elsewhere',
-  'marker-unreadable',
-]);
 
 /** Never throws; the same observation always gives the same answer. */
 export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const situation = situationOf(observation, releases);
   const found = RULES.flatMap((rule) => rule(situation));
   const all = [...found, ...unexplainedDown(situation, explainedBy(situation, found))];
-  return {
-    findings: sortFindings(all.length === 0 ? [inStep(situation)] : withInStepWords(inventoryFirst(situation, all))),
+  const diagnosis = {
+    findings: sortFindings(all.length === 0 ? [inStep(situation)] : all),
     rows: situation.rows,
     members: situation.members.map(assessmentOf),
   };
+  const open = withOpenWays({ observation, diagnosis, releases });
+  return { ...diagnosis, findings: besidesInStep(open) };
 }
 
-/** Findings that explain why members wait or fail with "version is behind", also members that they name in their words alone. */
-const VERSION_STORIES: ReadonlySet<string> = new Set([
-  'stale-counter',
-  'stale-counter-while-serving',
-  'mixed-binaries',
-  'upgrade-waiting',
-  'latent-skew',
-  'dead-row-blocks',
-]);
-
-/** Members that some finding accounts for. */
+/**
+ * Members that some finding accounts for. Whom a story of versions only covers is explained by it where versions hold that member up; what
+ * is no story explains nobody but those that it says it covers.
+ */
 function explainedBy(situation: Situation, found: readonly Finding[]): ReadonlySet<string> {
-  const named = found.filter(({ kind }) => !SIDE_REMARKS.has(kind)).flatMap(({ members }) => members);
-  const told = new Set(found.filter(({ kind }) => VERSION_STORIES.has(kind)).flatMap(namesInWords));
-  const held = situation.reached.filter(
-    (view) => view.phase === 'waiting' || currentFatal(view)?.pattern === 'behind_fatal',
+  const held = namesOf(
+    situation.reached.filter((view) => view.phase === 'waiting' || currentFatal(view)?.pattern === 'behind_fatal'),
   );
-  return new Set<string>([...named, ...namesOf(held).filter((name) => told.has(name))]);
-}
-
-/** Every word that could be a member's name. */
-function namesInWords({ title, cause }: Finding): readonly string[] {
-  return `${title} ${cause}`.split(/[^A-Za-z0-9.-]+/).map((word) => word.replace(/[.-]+$/, ''));
-}
-
-/** No change is made while the inventory does not fit: advice to plan one would lead to a refusal. */
-function inventoryFirst({ cluster }: Situation, findings: readonly Finding[]): readonly Finding[] {
-  const mismatch = findings.find(({ kind }) => kind === 'inventory-mismatch');
-  if (mismatch === undefined) return findings;
-  return findings.map((finding) =>
-    finding.next.includes(`recover ${cluster}`) ? { ...finding, next: mismatch.next } : finding,
+  return new Set(
+    found.flatMap(({ kind, members, covers = [] }) =>
+      traitsOf(kind).role !== 'story' ? covers : [...members, ...covers.filter((one) => held.includes(one))],
+    ),
   );
 }
 
-/** Advice alone must not read like trouble: the card of a healthy cluster says so in every title. */
-function withInStepWords(findings: readonly Finding[]): readonly Finding[] {
-  if (findings.some(({ severity }) => severity !== 'info')) return findings;
-  return findings.map((finding) => ({ ...finding, title: `In step. ${finding.title}` }));
+/** The card of a healthy cluster says so in every title. */
+function besidesInStep(findings: readonly Finding[]): readonly Finding[] {
+  if (findings.some(({ kind, severity }) => severity !== 'info' || kind === 'in-step')) return findings;
+  return findings.map((finding) => ({ ...finding, besides: 'in-step' }));
 }
 
 function inStep(situation: Situation): Finding {
   const [first] = situation.members;
   if (first === undefined) return nobodyConfigured(situation);
-  // No rule had anything to say: whatever the first one has, the others have too.
-  const what = describeInstalled(first);
-  const count = situation.members.length;
-  return {
-    kind: 'in-step',
-    severity: 'info',
-    members: namesOf(situation.members),
-    title: count === 1 ? `The only member runs ${what}, as recorded` : `All ${count} members run ${what}, as recorded`,
-    cause:
-      `Every member serves, has the same LXD, and the database records what each of them runs. ` +
-      `A restart of any member brings it back without waiting for others.`,
-    evidence: [...situation.members.map(binaryEvidence), ...rowEvidence(situation)],
-    extensionsMissing: [],
-    next: `Before the next refresh ask what it would do: ${askCommand(situation)}`,
-  };
+  return findingOf(
+    // No rule had anything to say: whatever the first one has, the others have too.
+    { kind: 'in-step', members: namesOf(situation.members), says: { runs: buildOf(first) } },
+    {
+      severity: 'info',
+      evidence: [...situation.members.map(binaryEvidence), ...rowEvidence(situation)],
+      command: askCommand(situation),
+    },
+  );
 }
 
 /** Not reachable through a checked configuration; still an answer. */
 function nobodyConfigured(situation: Situation): Finding {
-  return {
-    kind: 'probe-incomplete',
-    severity: 'warning',
-    members: [],
-    title: 'No member is configured for this cluster',
-    cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
-    evidence: [],
-    extensionsMissing: [],
-    next: `Add members to the configuration, then: status ${situation.cluster}`,
-  };
+  return findingOf(
+    { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
+    { severity: 'warning', evidence: [], command: commandTo('status', situation.cluster) },
+  );
 }
 
 function assessmentOf(view: MemberView): MemberAssessment {

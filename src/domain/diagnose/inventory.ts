@@ -3,19 +3,21 @@
  * `own-row-missing`). The row of a member carries its cluster address, which may differ from the SSH host: names are compared with
  * names, cluster addresses with cluster addresses. Without a table nothing is compared with it.
  */
-import type { Evidence, Finding } from '../finding.ts';
-import type { NodeRow } from '../observation.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import type { NodeRow } from '../facts/observation.ts';
+import type { Misfit } from '../says/membership.ts';
+import { commandTo } from '../finding/way.ts';
+import { goesByOldName } from './contradictions.ts';
 import { currentFatal, type MemberView, type ReachedView, type Situation } from './situation.ts';
-import { apiEvidence, listNames, logEvidence, namesOf, oneLine, rowEvidence, sshEvidence, verb } from './text.ts';
+import { apiEvidence, logEvidence, namesOf, rowEvidence, sshEvidence } from './text.ts';
 
 export function inventoryRules(situation: Situation): readonly Finding[] {
-  return [...mismatch(situation), ...ownRowMissing(situation)];
+  return [...mismatch(situation), ...strangeRaft(situation), ...ownRowMissing(situation)];
 }
 
-/** One thing that does not fit: a sentence for the reader, and what shows it. */
-interface Misfit {
-  readonly members: readonly MemberView[];
-  readonly sentence: string;
+/** One thing that does not fit, and what shows it. */
+interface Shown {
+  readonly misfit: Misfit;
   readonly evidence: readonly Evidence[];
 }
 
@@ -27,70 +29,61 @@ function mismatch(situation: Situation): readonly Finding[] {
     ...otherAddresses(situation),
     ...missingRows(situation),
     ...strangeRows(situation),
-    ...strangeRaft(situation),
     ...otherCertificates(situation),
   ];
   if (misfits.length === 0) return [];
-  const named = situation.members.filter((view) =>
-    misfits.some((misfit) => misfit.members.some((one) => one.member === view.member)),
-  );
+  const odd = misfits.flatMap(({ misfit }) => (misfit.of === 'unknown-rows' ? [] : misfit.members));
+  const named = situation.members.filter(({ member }) => odd.includes(member));
   return [
-    {
-      kind: 'inventory-mismatch',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `The configured members and the cluster's own list do not match${named.length > 0 ? `: see ${listNames(named)}` : ''}`,
-      cause:
-        `Lockstep must be sure which host is which member before it changes anything, and here it is not. ` +
-        `${misfits
-          .slice(0, 4)
-          .map((misfit) => misfit.sentence)
-          .join(' ')} ` +
-        `No change is made to this cluster until that is settled.`,
-      evidence: misfits.flatMap((misfit) => misfit.evidence),
-      extensionsMissing: [],
-      next: `Correct the members in the configuration, then: status ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'inventory-mismatch',
+        members: namesOf(named),
+        says: { misfits: misfits.map(({ misfit }) => misfit), isOldCopy: situation.rows?.source === 'disk' },
+      },
+      {
+        severity: 'critical',
+        evidence: misfits.flatMap(({ evidence }) => evidence),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }
 
-function sameHost(situation: Situation): readonly Misfit[] {
+function sameHost(situation: Situation): readonly Shown[] {
   const groups = duplicates(
     situation.members,
     (view) => `${view.observation.host.toLowerCase()} ${view.observation.port}`,
   );
   return groups.map((group) => ({
-    members: group,
-    sentence: `${listNames(group)} are configured with the same host and port.`,
+    misfit: { of: 'same-host', members: namesOf(group) },
     evidence: group.map((view) => ({
       member: view.member,
       source: 'ssh' as const,
       at: null,
-      text: oneLine(`configured as ${view.observation.host} port ${view.observation.port}`),
+      says: { shows: 'configured-host', host: view.observation.host, port: view.observation.port },
     })),
   }));
 }
 
 /** Two ways to one host: both answers give the same cluster address. */
-function sameAddress(situation: Situation): readonly Misfit[] {
+function sameAddress(situation: Situation): readonly Shown[] {
   const groups = duplicates(situation.reached, (view) => addressKey(view.facts.clusterAddress));
   return groups.map((group) => ({
-    members: group,
-    sentence: `${listNames(group)} lead to one and the same host: its cluster address is the same.`,
+    misfit: { of: 'same-address', members: namesOf(group) },
     evidence: group.flatMap((view) => ownAddressEvidence(view)),
   }));
 }
 
 /** The member's own name: of its daemon, else of its local raft list, against the configured one. */
-function otherNames(situation: Situation): readonly Misfit[] {
+function otherNames(situation: Situation): readonly Shown[] {
   return situation.reached.flatMap((view) => {
     const own = ownName(view);
-    if (own === null || own === view.member) return [];
+    if (own === null || own === view.member || goesByOldName(situation, view)) return [];
     return [
       {
-        members: [view],
-        sentence: `The host configured as ${view.member} calls itself by another name in the cluster.`,
-        evidence: [apiEvidence(view, `configured as ${view.member}, its own member name is ${own}`), sshEvidence(view)],
+        misfit: { of: 'other-name', members: [view.member] },
+        evidence: [apiEvidence(view, { shows: 'other-name', configured: view.member, name: own }), sshEvidence(view)],
       },
     ];
   });
@@ -105,7 +98,7 @@ function ownName(view: ReachedView): string | null {
 }
 
 /** The row of its name has another address than the member itself: swapped, or moved. */
-function otherAddresses(situation: Situation): readonly Misfit[] {
+function otherAddresses(situation: Situation): readonly Shown[] {
   return situation.reached.flatMap((view) => {
     const own = addressKey(view.facts.clusterAddress);
     const { row } = view;
@@ -115,15 +108,17 @@ function otherAddresses(situation: Situation): readonly Misfit[] {
     if (holder === undefined) return [];
     return [
       {
-        members: [view],
-        sentence: `The cluster address of the host configured as ${view.member} belongs to another member's row.`,
+        misfit: { of: 'other-address', members: [view.member] },
         evidence: [
           ...ownAddressEvidence(view),
           {
             member: view.member,
             source: 'row' as const,
             at: situation.rows?.at ?? null,
-            text: oneLine(`row of ${row.name}: ${row.address}; ${holder.name}: ${holder.address}`),
+            says: {
+              shows: 'row-addresses' as const,
+              rows: [row, holder].map(({ name, address }) => ({ name, address })),
+            },
           },
         ],
       },
@@ -131,27 +126,25 @@ function otherAddresses(situation: Situation): readonly Misfit[] {
   });
 }
 
-function missingRows(situation: Situation): readonly Misfit[] {
+function missingRows(situation: Situation): readonly Shown[] {
   const rows = situation.rows;
   if (rows === null) return [];
   const named = situation.members.filter((view) => view.row === null);
   if (named.length === 0) return [];
   return [
     {
-      members: named,
-      sentence: `${listNames(named)} ${verb(named.length, 'is', 'are')} configured, but ${verb(named.length, 'has', 'have')} no row in the cluster's table${ageNote(situation)}.`,
+      misfit: { of: 'no-row', members: namesOf(named) },
       evidence: rowEvidence(situation, rows.rows),
     },
   ];
 }
 
-function strangeRows(situation: Situation): readonly Misfit[] {
+function strangeRows(situation: Situation): readonly Shown[] {
   const rows = strangers(situation);
   if (rows.length === 0) return [];
   return [
     {
-      members: [],
-      sentence: `The cluster's table has ${verb(rows.length, 'a row', `${rows.length} rows`)} of ${verb(rows.length, 'a member', 'members')} that ${verb(rows.length, 'is', 'are')} not configured here${ageNote(situation)}.`,
+      misfit: { of: 'unknown-rows', rows: rows.length },
       evidence: rowEvidence(situation, rows),
     },
   ];
@@ -163,30 +156,38 @@ function strangers(situation: Situation): readonly NodeRow[] {
   return (situation.rows?.rows ?? []).filter((row) => row.state !== 'pending' && !configured.has(row.name));
 }
 
-/** A raft node without a row still votes: compared on the member whose live table was read, others may lag behind. */
-function strangeRaft(situation: Situation): readonly Misfit[] {
+/** A raft node without a row still counts: compared on the member whose live table was read, others may lag behind. */
+function strangeRaft(situation: Situation): readonly Finding[] {
   const rows = situation.rows;
   const reader = situation.reached.find((view) => view.member === rows?.member);
   if (rows === null || rows.source !== 'live' || reader === undefined) return [];
   const known = new Set(rows.rows.map((row) => addressKey(row.address)));
   const ghosts = (reader.facts.raft ?? []).filter((node) => !known.has(addressKey(node.address)));
   if (ghosts.length === 0) return [];
+  const hasVote = ghosts.some(({ role }) => role === 'voter');
   return [
-    {
-      members: [],
-      sentence: `The database's own list of voters has ${verb(ghosts.length, 'an address', `${ghosts.length} addresses`)} without a row in the cluster's table.`,
-      evidence: ghosts.map((node) => ({
-        member: reader.member,
-        source: 'row' as const,
-        at: rows.at,
-        text: oneLine(`raft node ${node.id}: ${node.address}, ${node.role}`),
-      })),
-    },
+    findingOf(
+      {
+        kind: 'raft-node-left-over',
+        members: [reader.member],
+        says: { addresses: ghosts.map(({ address }) => address), hasVote },
+      },
+      {
+        severity: hasVote ? 'critical' : 'warning',
+        evidence: ghosts.map((node) => ({
+          member: reader.member,
+          source: 'row' as const,
+          at: rows.at,
+          says: { shows: 'raft-node', id: node.id, address: node.address, role: node.role },
+        })),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }
 
 /** Every member of a cluster has the cluster's own certificate: another one belongs to another cluster, whatever names and addresses say. */
-function otherCertificates(situation: Situation): readonly Misfit[] {
+function otherCertificates(situation: Situation): readonly Shown[] {
   const holders = situation.reached.filter((view) => view.facts.clusterCertificate !== null);
   const groups = [...new Set(holders.map((view) => view.facts.clusterCertificate))].map((one) =>
     holders.filter((view) => view.facts.clusterCertificate === one),
@@ -197,13 +198,9 @@ function otherCertificates(situation: Situation): readonly Misfit[] {
   const odd = largest.length > 1 ? holders : groups.filter((group) => group !== largest[0]).flat();
   return [
     {
-      members: odd,
-      sentence:
-        odd.length === holders.length
-          ? `The cluster certificates of ${listNames(odd)} are not one and the same.`
-          : `${listNames(odd)} ${verb(odd.length, 'has', 'have')} another cluster certificate than the others.`,
+      misfit: { of: odd.length === holders.length ? 'certificates' : 'other-certificate', members: namesOf(odd) },
       evidence: holders.map((view) =>
-        apiEvidence(view, `cluster certificate ${(view.facts.clusterCertificate ?? '').slice(0, 16)}…`),
+        apiEvidence(view, { shows: 'certificate', hash: view.facts.clusterCertificate ?? '' }),
       ),
     },
   ];
@@ -214,19 +211,14 @@ function ownRowMissing(situation: Situation): readonly Finding[] {
   const named = situation.reached.filter((view) => failsOnAddress(view) || addressNowhere(situation, view));
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'own-row-missing',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `${listNames(named)} ${verb(named.length, 'does', 'do')} not find ${verb(named.length, 'its', 'their')} own row in the cluster's table`,
-      cause:
-        `A starting member writes its version into the row that has its cluster address, and there is no such row for ${listNames(named)}. ` +
-        `Its address was changed, or its row was removed while it was away. ` +
-        `Every restart fails on this before versions are compared, so a change of recorded versions does not help.`,
-      evidence: named.flatMap((view) => [...ownAddressEvidence(view), ...addressFailure(view)]),
-      extensionsMissing: [],
-      next: `Compare the cluster address on the host with the table: explain ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'own-row-missing', members: namesOf(named), says: {} },
+      {
+        severity: 'critical',
+        evidence: named.flatMap((view) => [...ownAddressEvidence(view), ...addressFailure(view)]),
+        command: commandTo('explain', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -248,7 +240,7 @@ function addressNowhere(situation: Situation, view: ReachedView): boolean {
 
 function ownAddressEvidence(view: ReachedView): readonly Evidence[] {
   const address = view.facts.clusterAddress;
-  return address === null ? [] : [apiEvidence(view, `own cluster address ${address}`)];
+  return address === null ? [] : [apiEvidence(view, { shows: 'own-address', address })];
 }
 
 /** LXD's default port is added where none is given; null for none at all. */
@@ -256,10 +248,6 @@ function addressKey(address: string | null): string | null {
   if (address === null || address === '') return null;
   const text = address.toLowerCase();
   return /(?:^[^:]+|\]):\d+$/.test(text) ? text : `${text}:8443`;
-}
-
-function ageNote(situation: Situation): string {
-  return situation.rows?.source === 'disk' ? ' (as of an older copy on disk)' : '';
 }
 
 function duplicates<View extends MemberView>(

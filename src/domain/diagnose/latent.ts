@@ -2,12 +2,13 @@
  * Skew that does not show yet: a serving daemon whose own count is not the one in its row (`latent-skew`), and a daemon that runs
  * another binary than the next start will (`running-differs-from-installed`). Both look green until something restarts.
  */
-import type { Finding } from '../finding.ts';
+import { type Finding, findingOf } from '../finding/finding.ts';
+import { commandTo } from '../finding/way.ts';
 import { runsInstalled } from './binary.ts';
 import { missingNames } from './extensions.ts';
-import type { ReachedView, Situation } from './situation.ts';
+import { currentFatal, type ReachedView, type Situation } from './situation.ts';
 import { isServing } from './skew.ts';
-import { binaryEvidence, listNames, namesOf, rowEvidence, runningEvidence, snapEvidence, verb } from './text.ts';
+import { binaryEvidence, namesOf, rowEvidence, runningEvidence, snapEvidence } from './text.ts';
 
 export function latentRules(situation: Situation): readonly Finding[] {
   return [...latentSkew(situation), ...runningDiffers(situation), ...orphans(situation)];
@@ -17,42 +18,37 @@ export function latentRules(situation: Situation): readonly Finding[] {
 function latentSkew(situation: Situation): readonly Finding[] {
   if (situation.rows?.source !== 'live') return [];
   const wrong = situation.reached.filter((view) => isServing(view) && rowGap(view) !== 0);
-  const first = wrong[0];
-  if (first === undefined) return [];
+  if (wrong.length === 0) return [];
   const shown = wrong.flatMap((view) => (view.row === null ? [] : [view.row]));
-  const counts = wrong.map(
-    (view) => `${view.member} runs ${ownCount(view) ?? 0}, its row says ${view.row?.apiExtensions ?? 0}`,
-  );
-  const lowRows = wrong.some((view) => rowGap(view) > 0);
   return [
-    {
-      kind: 'latent-skew',
-      severity: 'critical',
-      members: namesOf(wrong),
-      title: `All looks well, but the database does not record what ${listNames(wrong)} ${verb(wrong.length, 'runs', 'run')}: ${latentWords(wrong)}`,
-      cause: [
-        `The numbers of API extensions in the database were changed by hand or by a repair of one member: ${counts.join('; ')}.`,
-        lowRows
-          ? `On its next restart such a member writes its true number back, finds the others lower and waits; its API then hangs while the cluster still shows it as online.`
-          : `While such a row stands, any other member that restarts takes itself for outdated and exits.`,
-        lowRows
-          ? `LXD then also refreshes the lower members by itself, which undoes a downgrade.`
-          : `The member's own restart would correct its row.`,
-        `Restart nothing before the rows and the binaries agree.`,
-      ].join(' '),
-      evidence: [...wrong.flatMap(runningEvidence), ...rowEvidence(situation, shown), ...wrong.map(binaryEvidence)],
-      extensionsMissing: latentMissing(situation, wrong),
-      next: `Put the rows right before anything restarts: recover ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'latent-skew',
+        members: namesOf(wrong),
+        says: {
+          counts: wrong.map((view) => ({
+            member: view.member,
+            runs: ownCount(view) ?? 0,
+            recorded: view.row?.apiExtensions ?? 0,
+          })),
+          isRowLow: wrong.some((view) => rowGap(view) > 0),
+          held: namesOf(situation.reached.filter(isHeldBack)),
+        },
+      },
+      {
+        severity: 'critical',
+        covers: namesOf(situation.reached),
+        evidence: [...wrong.flatMap(runningEvidence), ...rowEvidence(situation, shown), ...wrong.map(binaryEvidence)],
+        extensionsMissing: latentMissing(situation, wrong),
+        command: commandTo('recover', situation.cluster),
+      },
+    ),
   ];
 }
 
-/** `318 API extensions, recorded 313`; no numbers when they are not the same for all. */
-function latentWords(wrong: readonly ReachedView[]): string {
-  const words = wrong.map((view) => `${ownCount(view) ?? 0} API extensions, recorded ${view.row?.apiExtensions ?? 0}`);
-  return words[0] !== undefined && words.every((one) => one === words[0])
-    ? words[0]
-    : 'the numbers of API extensions differ';
+/** Its start has ended, or waits, at the rows of the others. */
+function isHeldBack(view: ReachedView): boolean {
+  return view.phase === 'waiting' || currentFatal(view)?.pattern === 'behind_fatal';
 }
 
 /** What the daemon counts for rows and checks; null when unknown. */
@@ -78,21 +74,16 @@ function latentMissing(situation: Situation, wrong: readonly ReachedView[]): rea
 function runningDiffers(situation: Situation): readonly Finding[] {
   const wrong = situation.reached.filter((view) => view.facts.unit?.activeState !== 'inactive' && differs(view));
   if (wrong.length === 0) return [];
-  const other = wrong.some((view) => view.running?.extensions !== view.installed?.extensions);
+  const countsDiffer = wrong.some((view) => view.running?.extensions !== view.installed?.extensions);
   return [
-    {
-      kind: 'running-differs-from-installed',
-      severity: 'warning',
-      members: namesOf(wrong),
-      title: `${listNames(wrong)} still ${verb(wrong.length, 'runs', 'run')} another LXD than the installed one`,
-      cause:
-        `The snap was replaced, but the running daemon was not restarted, or it is not the snap's own. ` +
-        `The next restart of ${listNames(wrong)} brings up the installed LXD${other ? ', which counts another number of API extensions' : ''}. ` +
-        (other ? `What is in step now may not be in step after that restart.` : `Nothing is wrong at this moment.`),
-      evidence: wrong.flatMap((view) => [...runningEvidence(view), binaryEvidence(view)]),
-      extensionsMissing: [],
-      next: `Look at what each member runs and has installed: explain ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'running-differs-from-installed', members: namesOf(wrong), says: { of: 'replaced', countsDiffer } },
+      {
+        severity: 'warning',
+        evidence: wrong.flatMap((view) => [...runningEvidence(view), binaryEvidence(view)]),
+        command: commandTo('explain', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -112,23 +103,20 @@ function orphans(situation: Situation): readonly Finding[] {
   });
   if (wrong.length === 0) return [];
   return [
-    {
-      kind: 'running-differs-from-installed',
-      severity: 'critical',
-      members: namesOf(wrong),
-      title: `${listNames(wrong)} ${verb(wrong.length, 'has', 'have')} an LXD process although the service is not active`,
-      cause:
-        `systemd says that LXD is not running on ${listNames(wrong)}, yet a process of it lives: a stop that did not end it, or a daemon started by hand. ` +
-        `Starting the service now would put a second daemon beside the first on one database. ` +
-        `End the old process before anything is started.`,
-      evidence: wrong.map((view) =>
-        snapEvidence(
-          view,
-          `unit ${view.facts.unit?.activeState ?? ''}, process ${view.facts.process?.pid ?? 0} ${view.facts.process?.exe ?? ''}`,
+    findingOf(
+      { kind: 'running-differs-from-installed', members: namesOf(wrong), says: { of: 'orphan' } },
+      {
+        severity: 'critical',
+        evidence: wrong.map((view) =>
+          snapEvidence(view, {
+            shows: 'orphan',
+            active: view.facts.unit?.activeState ?? '',
+            pid: view.facts.process?.pid ?? 0,
+            exe: view.facts.process?.exe ?? null,
+          }),
         ),
-      ),
-      extensionsMissing: [],
-      next: `Look at the process on ${listNames(wrong)}, then: status ${situation.cluster}`,
-    },
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }

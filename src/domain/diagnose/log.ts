@@ -3,13 +3,16 @@
  * nothing; and one failed start is logged several times (LXD's log, the journal, generic wrappers around the cause), so the
  * lines of one attempt are weighed together. Times are the member's own; no clock here.
  */
-import type { LogFact, MemberFacts } from '../observation.ts';
+import type { LogFact, MemberFacts } from '../facts/observation.ts';
 
 /** Lines that only a daemon writes which has come up: whatever failed before them is over (lxd-facts §1, §3). */
 const CAME_UP = new Set(['notify_failed', 'out_of_date', 'auto_update']);
 
 /** Wrappers: they say that a start failed, not why. */
 const WRAPPERS = new Set(['daemon_start_failed', 'global_db_failed', 'snap_failed']);
+
+/** The leader of the database ended under a start: that start says nothing of its own cause. Crash-looping members do that to each other. */
+const LEADER_ENDED = 'leader_ended';
 
 const FATAL = new Set(['fatal', 'fatal_refuse']);
 
@@ -19,7 +22,13 @@ const NOT_OF_A_START = new Set(['join_mismatch']);
 export const WAITING_FOR_VERSIONS: readonly string[] = ['ahead_wait_old', 'misaligned_wait_new'];
 export const WAITING_FOR_LEADER: readonly string[] = ['no_leader', 'connecting_global_db', 'dqlite_attempt', 'cli_tx'];
 
-/** Lines of one failed start lie within this time, in ms. */
+/** An error that no pattern knows. */
+const TROUBLE = 'trouble';
+
+/** Between two starts: the unit was started, or its restart scheduled. */
+const MARKS = new Set(['start_begins', 'systemd_restart']);
+
+/** Without a mark between them, lines of one failed start lie within this time, in ms. */
 const ATTEMPT_MS = 5_000;
 
 /** A failed start further back than this is not the present one, in ms. */
@@ -36,22 +45,78 @@ function currentLog(facts: MemberFacts): readonly LogFact[] {
 
 /** The newest line of one of these patterns, in the present situation. */
 export function newestLine(facts: MemberFacts, patterns: readonly string[]): LogFact | null {
-  return newest(currentLog(facts).filter((line) => patterns.includes(line.pattern)));
+  return newestOf(currentLog(facts).filter((line) => patterns.includes(line.pattern)));
 }
 
 /**
- * The line that says best why the newest failed start failed; null when no fatal line is current. A wrapper is returned only
- * when nothing more exact stands beside it. A line about the local schema reads like one about the global schema: it goes first.
+ * The line that says best why the newest failed start failed; null when no fatal line is current. A wrapper without a cause of its own is
+ * returned only when nothing more exact stands beside it. Where the leader ended under that start, the one before it is asked.
  */
 export function newestFatal(facts: MemberFacts): LogFact | null {
-  const fatal = currentLog(facts).filter((line) => FATAL.has(line.severity) && !NOT_OF_A_START.has(line.pattern));
-  const last = newest(fatal);
+  return causeIn(currentLog(facts));
+}
+
+function causeIn(log: readonly LogFact[]): LogFact | null {
+  const last = newestOf(log.filter(isFatal));
   if (last === null) return null;
-  const attempt = fatal.filter(
-    (line) => line.at === null || last.at === null || Math.abs(last.at - line.at) <= ATTEMPT_MS,
+  const attempt = attemptOf(log, last);
+  const cause = causeOfAttempt(attempt) ?? last;
+  if (cause.pattern !== LEADER_ENDED) return cause;
+  return causeIn(log.filter((line) => !attempt.includes(line))) ?? cause;
+}
+
+/** A line about the local schema reads like one about the global schema: it goes first. */
+function causeOfAttempt(attempt: readonly LogFact[]): LogFact | null {
+  const fatal = attempt.filter(isFatal);
+  const causes = fatal.filter((line) => !WRAPPERS.has(line.pattern));
+  const ended = new Set(fatal.filter((line) => WRAPPERS.has(line.pattern)).map((line) => line.text));
+  return (
+    causes.find((line) => line.pattern === 'schema_too_new_local') ??
+    newestOf(causes.filter((line) => ended.has(line.text) || line.text.includes('Error: '))) ??
+    firstOfNewest(causes) ??
+    newestOf(fatal.filter((line) => !isWrapper(line))) ??
+    attempt.find((line) => line.severity === TROUBLE) ??
+    null
   );
-  const causes = attempt.filter((line) => !WRAPPERS.has(line.pattern));
-  return causes.find((line) => line.pattern === 'schema_too_new_local') ?? newest(causes) ?? last;
+}
+
+/** Of a member that is known to fail, and whose log has no line that is known as fatal: the first trouble of its newest start. */
+export function newestTrouble(facts: MemberFacts): LogFact | null {
+  const log = currentLog(facts);
+  const last = newestOf(log.filter((line) => line.severity === TROUBLE));
+  return last === null ? null : (attemptOf(log, last).find((line) => line.severity === TROUBLE) ?? last);
+}
+
+/** A launcher complains more than once: its first word is the cause. */
+function firstOfNewest(causes: readonly LogFact[]): LogFact | null {
+  const last = newestOf(causes);
+  return causes.find((line) => line.pattern === last?.pattern) ?? null;
+}
+
+function isFatal(line: LogFact): boolean {
+  return FATAL.has(line.severity) && !NOT_OF_A_START.has(line.pattern);
+}
+
+/** Lines of the start that `last` belongs to: since the newest mark before it, else within a few seconds. */
+function attemptOf(log: readonly LogFact[], last: LogFact): readonly LogFact[] {
+  const end = latest(last);
+  const marks = log.flatMap((line) => (MARKS.has(line.pattern) && line.at !== null && line.at <= end ? [line.at] : []));
+  const isMarked = log.some((line) => MARKS.has(line.pattern));
+  const begin = marks.length > 0 ? Math.max(...marks) : isMarked ? 0 : end - ATTEMPT_MS;
+  return log.filter(
+    (line) => line.at === null || last.at === null || (latest(line) >= begin && line.at <= end + ATTEMPT_MS),
+  );
+}
+
+/** LXD's own log has whole seconds: the line may be almost one younger than it says. */
+function latest(line: LogFact): number {
+  const at = line.at ?? 0;
+  return line.source === 'lxd.log' && at % 1000 === 0 ? at + 999 : at;
+}
+
+/** When the process that runs now was started, as its log has it; null when the log does not reach back so far. */
+export function startedAt(facts: MemberFacts): number | null {
+  return newestOf(facts.log.filter((line) => line.pattern === 'start_begins'))?.at ?? null;
 }
 
 /** What a daemon that is not ready says it waits for; null when it does not say. */
@@ -68,7 +133,7 @@ export function isRecent(line: LogFact, now: number | null): boolean {
 
 /** It says that a start failed, not why. */
 export function isWrapper(line: LogFact): boolean {
-  return WRAPPERS.has(line.pattern);
+  return line.pattern === LEADER_ENDED || (WRAPPERS.has(line.pattern) && line.said === null);
 }
 
 /** Whether `a` was written after `b`, by time where both have one, else by place in the log. */
@@ -77,7 +142,7 @@ export function isAfter(facts: MemberFacts, a: LogFact, b: LogFact): boolean {
   return facts.log.indexOf(a) > facts.log.indexOf(b);
 }
 
-function newest(lines: readonly LogFact[]): LogFact | null {
+export function newestOf(lines: readonly LogFact[]): LogFact | null {
   let best: LogFact | null = null;
   for (const line of lines) {
     if (best === null || line.at === null || best.at === null || line.at >= best.at) best = line;

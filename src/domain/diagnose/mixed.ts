@@ -3,10 +3,16 @@
  * `same-count-different-version` (LXD's own check is blind to it). Compared are counts and schemas, then versions; revisions only
  * within one architecture, since snapd numbers them per architecture.
  */
-import type { Evidence, Finding } from '../finding.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { UNREAD_VERSION } from '../facts/observation.ts';
+import { trackOf } from '../facts/release.ts';
+import type { Told } from '../says/index.ts';
+import type { Group as GroupSays } from '../says/versions.ts';
+import { commandTo } from '../finding/way.ts';
 import { missingNames } from './extensions.ts';
 import { newestLine, waitsFor, WAITING_FOR_VERSIONS } from './log.ts';
 import { currentFatal, type ReachedView, type Situation } from './situation.ts';
+import { channelsOf, comesFromStore } from './snap.ts';
 import {
   anyServes,
   clusterWorks,
@@ -20,18 +26,14 @@ import {
 } from './skew.ts';
 import {
   binaryEvidence,
-  describeInstalled,
-  listNames,
+  buildOf,
+  groupBy,
   logEvidence,
   namesOf,
   releaseWord,
   rowEvidence,
   runningEvidence,
-  verb,
 } from './text.ts';
-
-/** Groups named in a title. */
-const GROUPS_SHOWN = 4;
 
 export function mixedRules(situation: Situation): readonly Finding[] {
   const views = known(situation);
@@ -80,83 +82,140 @@ function mixedBinaries(situation: Situation, views: readonly KnownView[]): Findi
   const highest = Math.max(...views.map(effectiveCount));
   const lower = views.filter((view) => effectiveCount(view) < highest);
   const down = views.some((view) => !isServing(view));
-  return {
-    kind: 'mixed-binaries',
-    severity: down ? 'critical' : 'warning',
-    members: namesOf(odd),
-    title: `Members run different LXDs: ${groupsWords(groups)}`,
-    cause: [
-      `The members do not have the same LXD, and LXD only starts when all of them count the same API extensions.`,
-      lower.length === 0 ? fateOfEqual(views) : fateOfLower(lower),
-      lower.length === 0
-        ? ''
-        : fateOfHigher(
-            situation,
-            views.filter((view) => !lower.includes(view)),
-            highest,
-          ),
-      `A change to the database would only move the failure to the other side: the binaries must be made equal first.`,
-      wayForward(situation, views, odd),
-    ]
-      .filter((sentence) => sentence !== '')
-      .join(' '),
-    evidence: evidenceOf(situation, views),
-    extensionsMissing: lower[0] === undefined ? [] : missingNames(situation, lower[0], highest),
-    next: `Bring all members to one version, after an approval: recover ${situation.cluster}`,
-  };
-}
-
-/** What runs counts the same everywhere: either the schemas differ, or somebody has not restarted since it got another binary. */
-function fateOfEqual(views: readonly KnownView[]): string {
-  const replaced = views.filter((view) => effectiveCount(view) !== view.installed.extensions);
-  if (replaced.length === 0) return `Their numbers of extensions are equal, but their database schemas are not.`;
-  return `What runs now counts the same on all of them; the next restart of ${listNames(replaced)} brings up the installed LXD, and then the numbers differ.`;
-}
-
-function fateOfLower(lower: readonly KnownView[]): string {
-  const count = lower.length;
-  const what = lower.every((view) => view.hasFix === true)
-    ? `${verb(count, 'waits', 'wait')} without serving`
-    : `${verb(count, 'exits and is', 'exit and are')} restarted over and over`;
-  return `On ${verb(count, 'its', 'their')} next restart ${listNames(lower)} (lower) ${verb(count, 'finds itself', 'find themselves')} behind and ${what}.`;
-}
-
-function fateOfHigher(situation: Situation, higher: readonly KnownView[], highest: number): string {
+  const higher = views.filter((view) => !lower.includes(view));
   const recorded = Math.max(0, ...comparedRows(situation).map((row) => row.apiExtensions));
-  if (recorded > highest) {
-    return `The database records ${recorded}, more than any of them has, so ${listNames(higher)} can't start either.`;
-  }
-  return `A higher member that restarts while a lower row is in the table (${listNames(higher)}) waits for the others.`;
+  return findingOf(
+    {
+      kind: 'mixed-binaries',
+      members: namesOf(odd),
+      says: {
+        groups: groups.map(groupOf),
+        lower: namesOf(lower),
+        lowerWait: lower.every((view) => view.hasFix === true),
+        higher: namesOf(higher),
+        recorded: recorded > highest ? recorded : null,
+        replaced: namesOf(views.filter((view) => effectiveCount(view) !== view.installed.extensions)),
+        shortest: shortestWay(situation, views, odd),
+      },
+    },
+    {
+      severity: down ? 'critical' : 'warning',
+      covers: namesOf(views),
+      evidence: evidenceOf(situation, views),
+      extensionsMissing: lower[0] === undefined ? [] : missingNames(situation, lower[0], highest),
+      command: commandTo('recover', situation.cluster),
+    },
+  );
 }
 
-function wayForward(situation: Situation, views: readonly KnownView[], odd: readonly KnownView[]): string {
+/** To give few members what those that serve have; null where nobody serves, or where they are not few. */
+function shortestWay(
+  situation: Situation,
+  views: readonly KnownView[],
+  odd: readonly KnownView[],
+): Told<'mixed-binaries'>['says']['shortest'] {
   const rest = views.filter((view) => !odd.includes(view));
-  const target = rest[0];
-  if (!anyServes(situation) || target === undefined || odd.length >= rest.length) return '';
-  const higher = odd[0] !== undefined && effectiveCount(odd[0]) < effectiveCount(target);
-  const way = higher ? 'Rolling forward' : 'Bringing';
-  return `${way} ${listNames(odd)} to ${describeInstalled(target)} is the shortest way; no SQL is needed.`;
+  const [target] = rest;
+  if (!anyServes(situation) || target === undefined || odd.length >= rest.length) return null;
+  const isForward = odd[0] !== undefined && effectiveCount(odd[0]) < effectiveCount(target);
+  return { build: buildOf(target), isForward };
 }
 
 function upgradeWaiting(situation: Situation, views: readonly KnownView[], waiting: readonly KnownView[]): Finding {
+  const highest = Math.max(...waiting.map(effectiveCount));
   const rest = views.filter((view) => !waiting.includes(view));
-  const first = waiting[0];
-  const ahead = first === undefined ? '' : describeInstalled(first);
-  const restWords = rest.length === 0 ? 'the other members' : listNames(rest);
-  return {
-    kind: 'upgrade-waiting',
-    severity: clusterWorks(situation) && rest.some(isServing) ? 'warning' : 'critical',
-    members: namesOf(waiting),
-    title: `${listNames(waiting)} ${verb(waiting.length, 'is', 'are')} ahead with ${ahead} and ${verb(waiting.length, 'waits', 'wait')} for ${restWords}`,
-    cause:
-      `${listNames(waiting)} ${verb(waiting.length, 'was', 'were')} upgraded and can't serve before every member counts the same API extensions. ` +
-      `${verb(waiting.length, 'Its', 'Their')} API hangs meanwhile, although the cluster may show ${verb(waiting.length, 'it', 'them')} as online; running instances go on. ` +
-      `${restWords}: on the next restart with the lower LXD ${verb(rest.length, 'it finds', 'each finds')} the higher row and can't come up either. ` +
-      `Finishing the upgrade on the others resolves this without a change to the database.`,
-    evidence: evidenceOf(situation, views),
-    extensionsMissing: lowestMissing(situation, rest, waiting),
-    next: `Finish the upgrade on ${restWords}: recover ${situation.cluster}`,
-  };
+  const lower = rest.filter((view) => effectiveCount(view) < highest);
+  // Whoever has the same LXD and does not come up fails for a reason of its own.
+  const failing = rest.filter(
+    (view) => !lower.includes(view) && !isServing(view) && currentFatal(view)?.pattern !== 'behind_fatal',
+  );
+  if (lower.length === 0 && failing.length > 0) return waitingForFailing(situation, views, waiting, failing);
+  if (strayed(situation, waiting, lower)) return waitingAstray(situation, views, waiting, lower);
+  const behind = lower.length === 0 ? rest : lower;
+  const refreshing = lower.filter((view) => isServing(view) && comesFromStore(view));
+  return findingOf(
+    {
+      kind: 'upgrade-waiting',
+      members: namesOf(waiting),
+      says: {
+        of: 'unfinished',
+        ahead: buildOf(waiting[0]),
+        behind: namesOf(behind),
+        refreshing: namesOf(refreshing),
+        channels: channelsOf(refreshing),
+      },
+    },
+    {
+      severity: clusterWorks(situation) && rest.some(isServing) ? 'warning' : 'critical',
+      covers: namesOf([...waiting, ...rest]),
+      evidence: evidenceOf(situation, views),
+      extensionsMissing: lowestMissing(situation, rest, waiting),
+      command: commandTo('recover', situation.cluster),
+    },
+  );
+}
+
+/** Those that wait came from another track than all the others, and the database has not followed them yet. */
+function strayed(situation: Situation, waiting: readonly KnownView[], lower: readonly KnownView[]): boolean {
+  const seriesOf = (view: KnownView): string | null =>
+    view.version === null ? null : (trackOf(situation.releases, view.version)?.series ?? null);
+  const theirs = new Set(waiting.map(seriesOf));
+  const [home, ...others] = new Set(lower.map(seriesOf));
+  if (home === undefined || home === null || others.length > 0 || theirs.has(home) || theirs.has(null)) return false;
+  const schema = situation.rows?.databaseSchema ?? null;
+  return schema !== null && lower.every((view) => (view.installed.schema ?? 0) >= schema);
+}
+
+/** Forward is not up here: it would convert the database for good. */
+function waitingAstray(
+  situation: Situation,
+  views: readonly KnownView[],
+  waiting: readonly KnownView[],
+  lower: readonly KnownView[],
+): Finding {
+  const from = lower[0]?.installed.schema ?? null;
+  const to = waiting[0]?.installed.schema ?? null;
+  return findingOf(
+    {
+      kind: 'upgrade-waiting',
+      members: namesOf(waiting),
+      says: {
+        of: 'astray',
+        ahead: buildOf(waiting[0]),
+        others: namesOf(lower),
+        home: buildOf(lower[0]),
+        schemas: from === to ? null : { from, to },
+      },
+    },
+    {
+      severity: clusterWorks(situation) && lower.some(isServing) ? 'warning' : 'critical',
+      covers: namesOf(views),
+      evidence: evidenceOf(situation, views),
+      command: commandTo('recover', situation.cluster),
+    },
+  );
+}
+
+/** Everybody has the upgrade already: there is nothing to refresh, but a start that fails. */
+function waitingForFailing(
+  situation: Situation,
+  views: readonly KnownView[],
+  waiting: readonly KnownView[],
+  failing: readonly KnownView[],
+): Finding {
+  const areStopped = failing.every(({ phase }) => phase === 'stopped');
+  return findingOf(
+    {
+      kind: 'upgrade-waiting',
+      members: namesOf(waiting),
+      says: { of: 'failing', others: namesOf(failing), areStopped },
+    },
+    {
+      severity: clusterWorks(situation) && views.some(isServing) ? 'warning' : 'critical',
+      evidence: evidenceOf(situation, views),
+      command: commandTo(areStopped ? 'status' : 'explain', situation.cluster),
+    },
+  );
 }
 
 function lowestMissing(
@@ -169,7 +228,9 @@ function lowestMissing(
   return lower === undefined ? [] : missingNames(situation, lower, highest);
 }
 
-function sameCount(situation: Situation, views: readonly KnownView[]): readonly Finding[] {
+function sameCount(situation: Situation, all: readonly KnownView[]): readonly Finding[] {
+  // A version that snapd can't read is no other one: that the snap is broken is told by itself.
+  const views = all.filter(({ facts }) => facts.snap?.version !== UNREAD_VERSION);
   const groups = buildGroups(views);
   if (groups.length < 2) return [];
   const releases = new Set(views.map(releaseWord));
@@ -178,25 +239,24 @@ function sameCount(situation: Situation, views: readonly KnownView[]): readonly 
   );
   const differ = releases.size > 1 || lists.size > 1;
   const odd = oddOnes(views, groups);
-  const count = views[0]?.installed.extensions ?? 0;
   return [
-    {
-      kind: 'same-count-different-version',
-      severity: differ ? 'warning' : 'info',
-      members: namesOf(odd),
-      title: differ
-        ? `Members run different releases that all count ${count} API extensions: ${groupsWords(groups)}`
-        : `Members are in step, but run different builds of one release: ${listNames(odd)} ${verb(odd.length, 'differs', 'differ')}`,
-      cause:
-        `LXD compares numbers of API extensions, not versions, and these builds have the same number, so its own check sees no difference. ` +
-        (lists.size > 1
-          ? `The extensions behind the number are not the same: a client may find a feature on one member and not on another. `
-          : `The members start and serve side by side. `) +
-        `The next refresh of one of them can bring a real difference; one revision on all members avoids that.`,
-      evidence: views.map(binaryEvidence),
-      extensionsMissing: [],
-      next: `See the details of each member: explain ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'same-count-different-version',
+        members: namesOf(odd),
+        says: {
+          groups: groups.map(groupOf),
+          extensions: views[0]?.installed.extensions ?? 0,
+          differ,
+          namesDiffer: lists.size > 1,
+        },
+      },
+      {
+        severity: differ ? 'warning' : 'info',
+        evidence: views.map(binaryEvidence),
+        command: commandTo('explain', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -219,15 +279,6 @@ function buildGroups(views: readonly KnownView[]): readonly Group[] {
   });
 }
 
-function groupBy(views: readonly KnownView[], key: (view: KnownView) => string): readonly Group[] {
-  const groups = new Map<string, KnownView[]>();
-  for (const view of views) {
-    const group = groups.get(key(view)) ?? [];
-    groups.set(key(view), [...group, view]);
-  }
-  return [...groups.values()];
-}
-
 /** Everybody outside the largest group; with two of one size, outside the higher one. */
 function oddOnes(views: Group, groups: readonly Group[]): Group {
   let main: Group = [];
@@ -241,18 +292,13 @@ function countOf(group: Group): number {
   return group[0] === undefined ? 0 : effectiveCount(group[0]);
 }
 
-/** `m3 has 5.0.1 (313 API extensions), m1 and m2 have 5.0.2 (318 API extensions)`. */
-function groupsWords(groups: readonly Group[]): string {
-  const words = groups.slice(0, GROUPS_SHOWN).map(groupWords);
-  return groups.length > GROUPS_SHOWN ? `${words.join(', ')} and others` : words.join(', ');
-}
-
-function groupWords(group: Group): string {
-  const first = group[0];
-  if (first === undefined) return '';
-  const counts = effectiveCount(first);
-  const old = counts === first.installed.extensions ? '' : `, still running ${counts}`;
-  return `${listNames(group)} ${verb(group.length, 'has', 'have')} ${describeInstalled(first)}${old}`;
+function groupOf(group: Group): GroupSays {
+  const counts = countOf(group);
+  return {
+    members: namesOf(group),
+    build: buildOf(group[0]),
+    running: counts === group[0]?.installed.extensions ? null : counts,
+  };
 }
 
 function evidenceOf(situation: Situation, views: readonly KnownView[]): readonly Evidence[] {

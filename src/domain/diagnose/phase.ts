@@ -3,7 +3,7 @@
  * state file and the log. One sample is not a diagnosis: during a crash loop the unit reads `active` and the socket exists about
  * half of the time, and a waiting daemon and one that is about to fail give the same 503.
  */
-import type { LogFact, MemberFacts, UnitFacts } from '../observation.ts';
+import type { LogFact, MemberFacts, UnitFacts } from '../facts/observation.ts';
 import { isAfter, isRecent, newestFatal, newestLine, WAITING_FOR_LEADER, WAITING_FOR_VERSIONS } from './log.ts';
 import type { DaemonPhase } from './types.ts';
 

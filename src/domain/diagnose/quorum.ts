@@ -2,13 +2,16 @@
  * The database's majority (`quorum-lost`) and its pulse (`heartbeat-stale`). A live read of the table is proof of a quorum; its
  * absence is proof of nothing, so a loss is claimed only from stopped voters or from a daemon that says it finds no leader.
  */
-import type { Evidence, Finding } from '../finding.ts';
-import type { RaftNode } from '../observation.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import type { RaftNode } from '../facts/observation.ts';
+import { commandTo } from '../finding/way.ts';
 import { isRecent, newestLine, WAITING_FOR_LEADER, waitsFor } from './log.ts';
 import { heartbeatAgeMs, offlineThresholdMs } from './reach.ts';
+import { failedDials, troubleOf } from './peers.ts';
 import { memberNow, type ReachedView, type Situation } from './situation.ts';
+import { standsAlone } from './membership.ts';
 import { isServing } from './skew.ts';
-import { listNames, listOf, logEvidence, namesOf, oneLine, snapEvidence, verb } from './text.ts';
+import { logEvidence, namesOf, snapEvidence } from './text.ts';
 
 export function quorumRules(situation: Situation): readonly Finding[] {
   return [...quorumLost(situation), ...heartbeatStale(situation)];
@@ -21,6 +24,7 @@ export function lacksQuorum(situation: Situation): boolean {
 
 interface Voters {
   readonly total: number;
+  readonly nodes: readonly RaftNode[];
   /** Reached, and nothing runs there. */
   readonly stopped: readonly ReachedView[];
 }
@@ -35,36 +39,79 @@ function quorumLost(situation: Situation): readonly Finding[] {
   const alive = situation.reached.filter((view) => view.phase === 'serving' || view.phase === 'waiting');
   if (alive.length === 0) return [];
   const voters = votersOf(situation);
+  const needed = Math.floor((voters?.total ?? situation.members.length) / 2) + 1;
   const stopped = voters?.stopped ?? [];
-  const minority = voters !== null && voters.total - stopped.length < Math.floor(voters.total / 2) + 1;
   const said = alive.flatMap(leaderless);
+  const minority = voters !== null && voters.total - stopped.length < needed;
   if (!minority && said.length === 0) return [];
-  const unseen = situation.members.filter((view) => !view.reachable);
-  return [
+  const running = alive.filter((view) => voters === null || voters.nodes.some((node) => isNodeOf(node, view)));
+  // Who crash-loops is up again and again: enough of them make a leader, and why they fail is the story.
+  const looping = situation.reached.filter(({ phase }) => phase === 'crash-looping');
+  if (!minority && running.length < needed && running.length + looping.length >= needed) return [];
+  const story = { situation, alive, stopped, running, said, needed, total: voters?.total ?? situation.members.length };
+  if (stopped.length === 0 && running.length >= needed) return [apart(story)];
+  return [missing(story)];
+}
+
+interface Leaderless {
+  readonly situation: Situation;
+  readonly alive: readonly ReachedView[];
+  readonly stopped: readonly ReachedView[];
+  /** Voters whose daemon lives. */
+  readonly running: readonly ReachedView[];
+  readonly said: readonly Evidence[];
+  readonly needed: number;
+  readonly total: number;
+}
+
+/** Enough voters run: what is missing is not they, but the way between them. */
+function apart({ situation, alive, running, said }: Leaderless): Finding {
+  const dials = running.flatMap((view) => failedDials(view).map((dial) => ({ ...dial, member: view.member })));
+  const told = troubleOf(dials);
+  return findingOf(
     {
       kind: 'quorum-lost',
-      severity: 'critical',
       members: namesOf(alive),
-      title: minority
-        ? `The cluster has no majority: ${stopped.length} of ${voters.total} voters are stopped`
-        : `${listNames(alive)} ${verb(alive.length, 'finds', 'find')} no leader of the database: the majority of voters is missing`,
-      cause: [
-        `LXD's database works only while more than half of its voting members run, and that is not so now.`,
-        stopped.length > 0 ? `${listNames(stopped)} ${verb(stopped.length, 'is', 'are')} stopped.` : '',
-        unseen.length > 0 ? `What ${listNames(unseen)} ${verb(unseen.length, 'does', 'do')} is not known.` : '',
-        `${listNames(alive)} can read and change nothing until enough voters are back; running instances go on.`,
-        `This is not a question of versions, and "recover-from-quorum-loss" is not the answer to it: it throws the other members' votes away.`,
-      ]
-        .filter((sentence) => sentence !== '')
-        .join(' '),
+      says: { of: 'apart', running: namesOf(running), trouble: told?.trouble ?? null, said: told?.said ?? null },
+    },
+    {
+      severity: 'critical',
+      evidence: [...dials.map(({ member, line }) => logEvidence(member, line)), ...said],
+      command: commandTo('status', situation.cluster),
+    },
+  );
+}
+
+/** Too few voters run. Some are stopped and can be started; of others only a person knows whether they ever come back. */
+function missing({ situation, alive, stopped, running, said, needed, total }: Leaderless): Finding {
+  const unseen = situation.members.filter((view) => !view.reachable);
+  const startable = stopped.length > 0 && running.length + stopped.length >= needed;
+  const [survivor] = running.length > 0 ? running : alive;
+  return findingOf(
+    {
+      kind: 'quorum-lost',
+      members: namesOf(alive),
+      says: {
+        of: 'missing',
+        stopped: namesOf(stopped),
+        unseen: namesOf(unseen),
+        running: running.length,
+        needed,
+        voters: total,
+        survivor: startable ? null : (survivor?.member ?? null),
+      },
+    },
+    {
+      severity: 'critical',
       evidence: [
-        ...stopped.map((view) => snapEvidence(view, `unit ${view.facts.unit?.activeState ?? 'unknown'}, a voter`)),
+        ...stopped.map((view) =>
+          snapEvidence(view, { shows: 'stopped-voter', active: view.facts.unit?.activeState ?? null }),
+        ),
         ...said,
       ],
-      extensionsMissing: [],
-      next: `Bring the missing voters back, then: status ${situation.cluster}`,
+      command: commandTo('status', situation.cluster),
     },
-  ];
+  );
 }
 
 /** What a living daemon itself says of a missing leader, now. */
@@ -74,7 +121,7 @@ function leaderless(view: ReachedView): readonly Evidence[] {
     member: view.member,
     source: 'api' as const,
     at: view.observation.at,
-    text: oneLine(part.text),
+    says: { shows: 'quote' as const, text: part.text },
   }));
   const line = newestLine(view.facts, WAITING_FOR_LEADER);
   if (line === null || !isRecent(line, memberNow(view.observation))) return fromParts;
@@ -95,7 +142,7 @@ function votersOf(situation: Situation): Voters | null {
   const stopped = situation.reached.filter(
     (view) => view.phase === 'stopped' && voters.some((node) => isNodeOf(node, view)),
   );
-  return { total: voters.length, stopped };
+  return { total: voters.length, nodes: voters, stopped };
 }
 
 function isNodeOf(node: RaftNode, view: ReachedView): boolean {
@@ -111,36 +158,47 @@ function heartbeatStale(situation: Situation): readonly Finding[] {
   const threshold = offlineThresholdMs(situation);
   const aged = situation.reached.flatMap((view) => {
     const ageMs = heartbeatAgeMs(situation, view);
-    return isServing(view) && ageMs !== null ? [{ ...view, ageMs }] : [];
+    return isServing(view) && !standsAlone(view) && ageMs !== null ? [{ ...view, ageMs }] : [];
   });
   const stale = aged.filter((view) => view.ageMs > threshold);
   if (stale.length === 0) return [];
   const fresh = stale.length < aged.length;
-  const limitS = Math.round((threshold * 1.5) / 1000) + 10;
-  const ages = stale.map((view) => `${view.member} ${Math.round(view.ageMs / 1000)} s`);
+  // A start explains silence for a while, and only for a while.
+  const explained = stale.every((view) => startedLately(view) || (!fresh && view.ageMs < STARTING_MS));
   return [
-    {
-      kind: 'heartbeat-stale',
-      severity: fresh && !stale.every(startedLately) ? 'warning' : 'info',
-      members: namesOf(stale),
-      title: `${listNames(stale)} ${verb(stale.length, 'serves', 'serve')}, but the cluster's last heartbeat of ${verb(stale.length, 'it', 'them')} is old: ${listOf(ages)}`,
-      cause:
-        `The leader notes when it last heard of each member, and after ${threshold / 1000} s without news it shows the member as offline. ` +
-        `After a start this is normal for up to ${limitS} s. ` +
-        (fresh
-          ? `When it lasts, the members can't reach each other on the cluster's network, or their clocks differ.`
-          : `No member's heartbeat is fresh, so either all were started just now, or there is no leader that sends them.`),
-      evidence: stale.flatMap((view) => {
-        const rows = situation.rows;
-        if (rows === null) return [];
-        const text = `${view.member}: heartbeat ${Math.round(view.ageMs / 1000)} s before the read by ${rows.member}, threshold ${threshold / 1000} s`;
-        return [{ member: view.member, source: 'row' as const, at: rows.at, text }];
-      }),
-      extensionsMissing: [],
-      next: `Look again in a minute: status ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'heartbeat-stale',
+        members: namesOf(stale),
+        says: {
+          ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
+          thresholdS: threshold / 1000,
+          areOthersFresh: fresh,
+          isStart: explained,
+        },
+      },
+      {
+        severity: explained ? 'info' : 'warning',
+        evidence: stale.flatMap((view) => {
+          const rows = situation.rows;
+          if (rows === null) return [];
+          const says = {
+            shows: 'heartbeat',
+            of: view.member,
+            agoS: Math.round(view.ageMs / 1000),
+            reader: rows.member,
+            thresholdS: threshold / 1000,
+          } as const;
+          return [{ member: view.member, source: 'row' as const, at: rows.at, says }];
+        }),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }
+
+/** A restart of the whole cluster takes some minutes at most until heartbeats go round, in ms. */
+const STARTING_MS = 5 * 60_000;
 
 /** Its log still shows failed or waiting starts of the last minutes, or the counter moved while we looked. */
 function startedLately(view: ReachedView): boolean {

@@ -2,8 +2,8 @@
  * Which copy of the `nodes` table to believe. A live read goes through the leader and proves a quorum; a dump on disk is as old
  * as the last shutdown of the voter that holds it, so it is used only when nobody can be asked, and its age goes with it.
  */
-import type { MemberName } from '../ids.ts';
-import type { ClusterObservation, NodeRow, NodesTable } from '../observation.ts';
+import type { MemberName } from '../base/ids.ts';
+import type { ClusterObservation, NodeRow, NodesTable } from '../facts/observation.ts';
 import type { ChosenRows } from './types.ts';
 
 const STANDALONE = '0.0.0.0';

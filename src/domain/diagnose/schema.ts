@@ -2,11 +2,12 @@
  * Schema trouble, which no change of counts can repair: the global schema above a binary (`schema-newer`), schema and count that
  * disagree in direction (`schema-inconsistent`), and a local database above its binary (`local-schema-newer`).
  */
-import type { Evidence, Finding } from '../finding.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { commandTo } from '../finding/way.ts';
 import { currentFatal, type ReachedView, type Situation } from './situation.ts';
 import { comparedRows, known, type KnownView } from './skew.ts';
 import { askCommand } from './target.ts';
-import { binaryEvidence, listNames, logEvidence, namesOf, rowEvidence, verb } from './text.ts';
+import { binaryEvidence, logEvidence, namesOf, rowEvidence } from './text.ts';
 
 export function schemaRules(situation: Situation): readonly Finding[] {
   return [...schemaNewer(situation), ...inconsistent(situation), ...localNewer(situation)];
@@ -17,28 +18,21 @@ function schemaNewer(situation: Situation): readonly Finding[] {
   const older = situation.reached.filter((view) => isBelow(view, top) || failedWith(view, 'schema_too_new') !== null);
   if (older.length === 0) return [];
   const allBelow = older.every((view) => isBelow(view, top));
-  const held = allBelow ? `schema ${top}` : 'a newer schema';
   const database = situation.rows?.databaseSchema ?? null;
   return [
-    {
-      kind: 'schema-newer',
-      severity: 'critical',
-      members: namesOf(older),
-      title: `The database has ${held}, which the LXD on ${listNames(older)} does not know`,
-      cause:
-        `A newer LXD has written this schema into the database, and that can't be undone. ` +
-        `An LXD that does not know the schema refuses to start: ${listNames(older)} ${verb(older.length, 'fails', 'fail')} at ${verb(older.length, 'its', 'their')} next restart, or ${verb(older.length, 'fails', 'fail')} already. ` +
-        `Changing numbers in the database would not help and could damage it. ` +
-        `The only way is forward: the LXD that made this schema, or a newer one, on every member.`,
-      evidence: [
-        ...rowEvidence(situation),
-        ...databaseEvidence(situation, database),
-        ...older.map(binaryEvidence),
-        ...older.flatMap((view) => failureEvidence(view, 'schema_too_new')),
-      ],
-      extensionsMissing: [],
-      next: `Find a version that knows the schema: ${askCommand(situation, top)}`,
-    },
+    findingOf(
+      { kind: 'schema-newer', members: namesOf(older), says: { schema: allBelow ? top : null } },
+      {
+        severity: 'critical',
+        evidence: [
+          ...rowEvidence(situation),
+          ...databaseEvidence(situation, database),
+          ...older.map(binaryEvidence),
+          ...older.flatMap((view) => failureEvidence(view, 'schema_too_new')),
+        ],
+        command: askCommand(situation, top),
+      },
+    ),
   ];
 }
 
@@ -69,7 +63,7 @@ function unknownSchema(situation: Situation): number {
 function databaseEvidence(situation: Situation, schema: number | null): readonly Evidence[] {
   const rows = situation.rows;
   if (rows === null || schema === null) return [];
-  return [{ member: rows.member, source: 'row', at: rows.at, text: `database schema ${schema}` }];
+  return [{ member: rows.member, source: 'row', at: rows.at, says: { shows: 'database-schema', schema } }];
 }
 
 /** One has the higher schema, another the higher count: fatal before and after the fix. */
@@ -82,23 +76,18 @@ function inconsistent(situation: Situation): readonly Finding[] {
   );
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'schema-inconsistent',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `Schema and number of API extensions contradict each other on ${listNames(named)}: tracks were mixed`,
-      cause:
-        `One member has the newer database schema and another one more API extensions, which happens when members come from different tracks, such as 5.0 and 5.4. ` +
-        `LXD can't tell who is ahead and refuses to start, in every release. ` +
-        `On a restart ${listNames(named)} ${verb(named.length, 'fails', 'fail')}. No change of a number in the database can repair this: all members must move forward to one version of one track.`,
-      evidence: [
-        ...rowEvidence(situation),
-        ...named.map(binaryEvidence),
-        ...named.flatMap((view) => failureEvidence(view, 'inconsistent')),
-      ],
-      extensionsMissing: [],
-      next: `See which member comes from which track: explain ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'schema-inconsistent', members: namesOf(named), says: {} },
+      {
+        severity: 'critical',
+        evidence: [
+          ...rowEvidence(situation),
+          ...named.map(binaryEvidence),
+          ...named.flatMap((view) => failureEvidence(view, 'inconsistent')),
+        ],
+        command: commandTo('explain', situation.cluster),
+      },
+    ),
   ];
 }
 
@@ -112,19 +101,14 @@ function localNewer(situation: Situation): readonly Finding[] {
   const named = situation.reached.filter((view) => failedWith(view, 'schema_too_new_local') !== null);
   if (named.length === 0) return [];
   return [
-    {
-      kind: 'local-schema-newer',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `The local database of ${listNames(named)} is newer than its LXD`,
-      cause:
-        `Each member keeps a small database of its own beside the cluster's, and a newer LXD has converted the one on ${listNames(named)}. ` +
-        `The installed LXD refuses to open it, at every restart. ` +
-        `The cluster's table has nothing to do with it, so a change there does not help. The member needs the newer LXD again.`,
-      evidence: named.flatMap((view) => [binaryEvidence(view), ...failureEvidence(view, 'schema_too_new_local')]),
-      extensionsMissing: [],
-      next: `Find a newer version that fits: ${askCommand(situation)}`,
-    },
+    findingOf(
+      { kind: 'local-schema-newer', members: namesOf(named), says: {} },
+      {
+        severity: 'critical',
+        evidence: named.flatMap((view) => [binaryEvidence(view), ...failureEvidence(view, 'schema_too_new_local')]),
+        command: askCommand(situation),
+      },
+    ),
   ];
 }
 

@@ -2,11 +2,18 @@
  * The observation with what the first look makes of it: the table that is believed and an assessment per member. Every group of
  * rules takes a `Situation` and gives findings; nothing here judges.
  */
-import type { ClusterName } from '../ids.ts';
-import type { ClusterObservation, LogFact, MemberFacts, MemberObservation, NodeRow } from '../observation.ts';
-import type { ReleaseTable } from '../release.ts';
+import type { ClusterName } from '../base/ids.ts';
+import {
+  UNREAD_VERSION,
+  type ClusterObservation,
+  type LogFact,
+  type MemberFacts,
+  type MemberObservation,
+  type NodeRow,
+} from '../facts/observation.ts';
+import type { ReleaseTable } from '../facts/release.ts';
 import { hasFix, installedCount, runningCount } from './binary.ts';
-import { isRecent, newestFatal } from './log.ts';
+import { isRecent, newestFatal, newestTrouble } from './log.ts';
 import { daemonPhase } from './phase.ts';
 import { chooseRows } from './rows.ts';
 import type { ChosenRows, MemberAssessment } from './types.ts';
@@ -35,15 +42,28 @@ export interface Situation {
 export function situationOf(seen: ClusterObservation, releases: ReleaseTable): Situation {
   const observation = { ...seen, members: seen.members.map(onlyAnswered) };
   const rows = chooseRows(observation);
-  const members = observation.members.map((member) => ({
+  const assessed = observation.members.map((member) => ({
     ...assess(member, observation.members, rows, releases),
     observation: member,
   }));
+  const members = assessed.map((view) => ({ ...view, hasFix: view.hasFix ?? fixOfSameBuild(view, assessed) }));
   const reached = members.flatMap((member) => {
     const facts = member.observation.facts;
     return facts === null ? [] : [{ ...member, facts }];
   });
   return { cluster: observation.cluster, observation, releases, rows, members, reached };
+}
+
+/** What the log of another member with the very same build has shown. */
+function fixOfSameBuild(own: MemberAssessment, all: readonly MemberAssessment[]): boolean | null {
+  const same = all.filter(
+    (one) =>
+      one.hasFix !== null &&
+      one.revision !== null &&
+      one.revision === own.revision &&
+      one.architecture === own.architecture,
+  );
+  return same[0]?.hasFix ?? null;
 }
 
 /** The member's clock at the moment of its answer: the clock of its log lines. */
@@ -73,7 +93,7 @@ function assess(
     installed,
     running: runningCount(facts),
     row,
-    version: facts.snap?.version ?? null,
+    version: facts.snap === null || facts.snap.version === UNREAD_VERSION ? null : facts.snap.version,
     revision: facts.snap?.revision ?? null,
     architecture: facts.architecture,
     hasFix: hasFix(facts, installed, releases),
@@ -104,9 +124,9 @@ function unseen(own: MemberObservation, row: NodeRow | null): MemberAssessment {
 export function currentFatal(view: ReachedView): LogFact | null {
   const { facts, phase } = view;
   if (phase === 'serving') return null;
-  const line = newestFatal(facts);
-  if (line === null) return null;
   const gaveUp = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
+  const line = newestFatal(facts) ?? (phase === 'crash-looping' || gaveUp ? newestTrouble(facts) : null);
+  if (line === null) return null;
   if (phase === 'stopped') return gaveUp ? line : null;
   return isRecent(line, memberNow(view.observation)) ? line : null;
 }

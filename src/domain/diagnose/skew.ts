@@ -2,7 +2,7 @@
  * Questions about versions that several rules ask: who counts what, which rows stand above, who is explained by what. No findings.
  * Start-up compares `state=0` rows only; LXD's own out-of-date check reads evacuated rows as well (lxd-facts §1, recovery rules).
  */
-import type { NodeRow } from '../observation.ts';
+import type { NodeRow } from '../facts/observation.ts';
 import type { ReachedView, Situation } from './situation.ts';
 import type { InstalledCount } from './types.ts';
 

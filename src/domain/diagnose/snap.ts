@@ -1,81 +1,134 @@
-/** What snapd does or may do to LXD: changes under way, changes that LXD itself holds up, and refreshes that nothing holds. */
-import type { Finding } from '../finding.ts';
-import type { SnapChange } from '../observation.ts';
-import type { ReachedView, Situation } from './situation.ts';
-import { isServing } from './skew.ts';
+/** What snapd may do to LXD: another track, a broken snap, refreshes that nothing holds, or not for long. Its changes are in `changes.ts`. */
+import { type Finding, findingOf } from '../finding/finding.ts';
+import { trackOf } from '../facts/release.ts';
+import { commandTo } from '../finding/way.ts';
+import { memberNow, type ReachedView, type Situation } from './situation.ts';
+import { isServing, known } from './skew.ts';
 import { askCommand } from './target.ts';
-import { listNames, namesOf, snapEvidence, verb } from './text.ts';
-
-const UNDER_WAY: ReadonlySet<string> = new Set(['Do', 'Doing', 'Undo', 'Undoing', 'Wait', 'Abort']);
+import { namesOf, oneLine, snapEvidence } from './text.ts';
 
 export function snapRules(situation: Situation): readonly Finding[] {
-  return [...changes(situation), ...notHeld(situation)];
+  return [...channelsDiffer(situation), ...broken(situation), ...notHeld(situation), ...heldForNow(situation)];
 }
 
-/** Changes of snapd that are not finished and that touch lxd, or may: a general refresh does not name its snaps. */
-function changesUnderWay(view: ReachedView): readonly SnapChange[] {
-  return (view.facts.changes ?? []).filter(
-    (change) => UNDER_WAY.has(change.status) && (/\blxd\b/i.test(change.summary) || !/"[^"]+"/.test(change.summary)),
+/**
+ * A serving member that sees a higher row refreshes itself, past any hold, to the head of its channel (LXD's own cluster update, with a
+ * random delay of up to 30 s after the next heartbeat). In s.
+ */
+export const SELF_REFRESH_S = 40;
+
+/** An own build (`x1`) does not: the store does not know it, so nothing refreshes it by itself. */
+export function comesFromStore({ facts }: ReachedView): boolean {
+  return facts.snap?.revision.startsWith('x') !== true;
+}
+
+/** Each once: the members' own text, one line. */
+export function channelsOf(views: readonly ReachedView[]): readonly string[] {
+  return [...new Set(views.flatMap((view) => view.facts.snap?.tracking ?? []))].map(oneLine);
+}
+
+/**
+ * The track of the LXD that serves, or that the database was written by: where channels differ, it is the right one, however many members
+ * follow another. Null when that can't be told.
+ */
+function homeTrack(situation: Situation): string | null {
+  const serving = known(situation).filter(isServing);
+  const schema = situation.rows?.databaseSchema ?? null;
+  const home = serving.length > 0 ? serving : known(situation).filter(({ installed }) => installed.schema === schema);
+  const series = new Set(
+    home.map(({ version }) => (version === null ? null : (trackOf(situation.releases, version)?.series ?? null))),
   );
+  return series.size === 1 ? ([...series][0] ?? null) : null;
 }
 
-function changes(situation: Situation): readonly Finding[] {
-  const busy = situation.reached.filter((view) => changesUnderWay(view).length > 0);
-  // "Start snap services" blocks until LXD is ready: on a daemon that is not, the change is a symptom.
-  const blocked = busy.filter((view) => view.phase === 'waiting' || view.phase === 'crash-looping');
-  const going = busy.filter((view) => !blocked.includes(view));
+/** Another track than the cluster's: the next refresh, by snapd or by LXD itself, leads away from the others for good. */
+function channelsDiffer(situation: Situation): readonly Finding[] {
+  const tracked = situation.reached.flatMap((view) => {
+    const channel = view.facts.snap?.tracking ?? null;
+    return channel === null || channel.endsWith('…') ? [] : [{ ...view, channel, track: channel.split('/')[0] ?? '' }];
+  });
+  const tracks = [...new Set(tracked.map(({ track }) => track))].map((track) =>
+    tracked.filter((view) => view.track === track),
+  );
+  const [most, second] = tracks.toSorted((a, b) => b.length - a.length);
+  if (most === undefined || second === undefined) return [];
+  const home = homeTrack(situation);
+  const main = tracks.find(([one]) => one?.track === home) ?? (most.length === second.length ? undefined : most);
+  if (main === undefined) return [];
+  const named = tracked.filter((view) => !main.includes(view));
+  const says = { channel: oneLine(named[0]?.channel ?? ''), home: oneLine(main[0]?.channel ?? '') };
   return [
-    ...changeFinding('refresh-in-progress', going, {
-      title: `snapd is changing LXD on ${listNames(going)} right now`,
-      cause:
-        `A change of the snap is under way on ${listNames(going)}, so what was read may be old in a moment, and the daemon may be restarted by it. ` +
-        `Nothing is changed by Lockstep until it has ended.`,
-      next: `Wait for its end, then: status ${situation.cluster}`,
-    }),
-    ...changeFinding('refresh-blocked-by-lxd', blocked, {
-      title: `A change of the snap on ${listNames(blocked)} can't end, because LXD does not come up there`,
-      cause:
-        `snapd waits for LXD to become ready before it finishes its change, and LXD on ${listNames(blocked)} does not become ready. ` +
-        `The change is a symptom: it ends by itself when the members are in step again. ` +
-        `Until then snapd refuses other changes of LXD there.`,
-      next: `Settle the finding that keeps LXD from coming up: explain ${situation.cluster}`,
-    }),
-  ];
-}
-
-function changeFinding(
-  kind: 'refresh-in-progress' | 'refresh-blocked-by-lxd',
-  named: readonly ReachedView[],
-  text: { readonly title: string; readonly cause: string; readonly next: string },
-): readonly Finding[] {
-  if (named.length === 0) return [];
-  const evidence = named.flatMap((view) =>
-    changesUnderWay(view).map((change) =>
-      snapEvidence(view, `change ${change.id} ${change.status}: ${change.summary}`),
+    findingOf(
+      { kind: 'channel-differs', members: namesOf(named), says },
+      {
+        severity: 'warning',
+        evidence: tracked.map((view) =>
+          snapEvidence(view, { shows: 'tracking', channel: view.channel, held: view.facts.snap?.held === true }),
+        ),
+        command: commandTo('status', situation.cluster),
+      },
     ),
-  );
-  return [{ kind, severity: 'warning', members: namesOf(named), ...text, evidence, extensionsMissing: [] }];
+  ];
 }
 
 function notHeld(situation: Situation): readonly Finding[] {
   const named = situation.reached.filter((view) => view.facts.snap?.held === false);
   if (named.length === 0) return [];
-  const all = situation.members.every(isServing);
   return [
-    {
-      kind: 'auto-refresh-not-held',
-      severity: 'info',
-      members: namesOf(named),
-      title: `Refreshes of LXD are not held on ${listNames(named)}: snapd may change it at any time`,
-      cause:
-        `Automatic refreshes of the snap are not held on ${listNames(named)}. ` +
-        `${verb(named.length, 'It', 'Each')} can get another LXD at ${verb(named.length, 'its', 'its own')} moment, and the cluster is out of step until all have it. ` +
-        (all
-          ? `Nothing is wrong now; a hold on all members keeps it so until you choose the moment.`
-          : `During a repair that would change the ground under it.`),
-      evidence: named.map((view) => snapEvidence(view, `not held, tracking ${view.facts.snap?.tracking ?? 'unknown'}`)),
-      extensionsMissing: [],
-      next: `Hold them on ${listNames(named)} (sudo snap refresh --hold lxd), and before the next refresh ask what it would do: ${askCommand(situation)}`,
-    },
+    findingOf(
+      {
+        kind: 'auto-refresh-not-held',
+        members: namesOf(named),
+        says: { of: 'free', allServe: situation.members.every(isServing) },
+      },
+      {
+        severity: 'info',
+        evidence: named.map((view) =>
+          snapEvidence(view, { shows: 'not-held', channel: view.facts.snap?.tracking ?? null }),
+        ),
+        command: askCommand(situation),
+      },
+    ),
+  ];
+}
+
+/** A hold that ends within this time is no plan for the next days, in ms. */
+const SOON_MS = 48 * 3_600_000;
+
+function heldForNow(situation: Situation): readonly Finding[] {
+  const named = situation.reached.flatMap((view) => {
+    const until = view.facts.snap?.held === true ? (view.facts.snap.heldUntil ?? null) : null;
+    return until === null || until - memberNow(view.observation) > SOON_MS ? [] : [{ ...view, until }];
+  });
+  if (named.length === 0) return [];
+  const until = Math.min(...named.map((view) => view.until));
+  return [
+    findingOf(
+      { kind: 'auto-refresh-not-held', members: namesOf(named), says: { of: 'for-now', until } },
+      {
+        severity: 'info',
+        evidence: named.map((view) => snapEvidence(view, { shows: 'held-until', until: view.until })),
+        command: askCommand(situation),
+      },
+    ),
+  ];
+}
+
+/** snapd can't read the installed revision, mostly since its file is not mounted. */
+function broken(situation: Situation): readonly Finding[] {
+  const named = situation.reached.filter(({ facts }) => facts.snap?.broken === true);
+  if (named.length === 0) return [];
+  const revision = named[0]?.facts.snap?.revision ?? '';
+  return [
+    findingOf(
+      { kind: 'unit-failed-or-disabled', members: namesOf(named), says: { of: 'broken', revision } },
+      {
+        severity: named.every(isServing) ? 'warning' : 'critical',
+        evidence: named.map((view) =>
+          snapEvidence(view, { shows: 'broken', text: view.facts.snap?.brokenWhy ?? null }),
+        ),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
   ];
 }

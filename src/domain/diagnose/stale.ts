@@ -3,9 +3,11 @@
  * serving (`stale-counter-while-serving`), and the releases that get out of it by themselves (`self-healing-version`).
  * Claims that every binary agrees need every binary: one member that did not answer is enough for none of them.
  */
-import type { Evidence, Finding } from '../finding.ts';
-import type { NodeRow } from '../observation.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import type { NodeRow } from '../facts/observation.ts';
+import type { Build } from '../says/versions.ts';
 import { missingNames } from './extensions.ts';
+import { isWrapper } from './log.ts';
 import { currentFatal, type Situation } from './situation.ts';
 import {
   allKnown,
@@ -22,7 +24,7 @@ import {
   rowsAbove,
   schemaAbove,
 } from './skew.ts';
-import { binaryEvidence, describeInstalled, listNames, logEvidence, namesOf, rowEvidence, verb } from './text.ts';
+import { binaryEvidence, buildOf, logEvidence, namesOf, releaseWord, rowEvidence } from './text.ts';
 
 /** Why the rows are wrong for every binary; null when they are not, or when that can't be said. */
 interface StaleRows {
@@ -49,26 +51,41 @@ export function staleRules(situation: Situation): readonly Finding[] {
     return anyServes(situation) ? [] : [selfHealing(situation, stale)];
   }
   if (anyServes(situation)) return whileServing(situation, stale);
-  return stale.views.some(isDown) ? [staleCounter(situation, stale)] : [];
+  if (!stale.views.some(isDown)) return [];
+  return [staleCounter(situation, stale, failsOtherwise(stale))];
 }
 
-function staleCounter(situation: Situation, stale: StaleRows): Finding {
-  const { views, above } = stale;
-  const held = countsOf(above);
-  return {
-    kind: 'stale-counter',
-    severity: 'critical',
-    members: namesOf(views),
-    title: `Every member runs ${runsWords(stale)}, but the database still records ${held}`,
-    cause:
-      `All members were moved to an LXD with fewer API extensions, and the database remembers the higher number. ` +
-      `When a member starts, it sees ${verb(above.length, 'a row', 'rows')} with ${held}, takes itself for outdated, undoes its own correction and exits. ` +
-      `So every restart of every member fails in the same way, and none can repair the table for the others. ` +
-      `No data is lost and running instances are not touched by this; the LXD API is down until the recorded number is lowered to ${stale.common.extensions}.`,
-    evidence: evidenceOf(situation, stale),
-    extensionsMissing: missingOf(situation, stale),
-    next: `Lower the recorded number with a guarded statement, after an approval: recover ${situation.cluster}`,
-  };
+/** The newest failed start of somebody names another cause: the rows are wrong, and not why LXD is down. */
+function failsOtherwise({ views }: StaleRows): boolean {
+  return views.some((view) => {
+    const line = view.phase === 'crash-looping' ? currentFatal(view) : null;
+    return line !== null && !isWrapper(line) && line.pattern !== 'behind_fatal';
+  });
+}
+
+/** `isBesides`: the log names another cause for the failure of now. */
+function staleCounter(situation: Situation, stale: StaleRows, isBesides: boolean): Finding {
+  const { views, above, common } = stale;
+  const { cluster } = situation;
+  return findingOf(
+    {
+      kind: 'stale-counter',
+      members: namesOf(views),
+      says: {
+        runs: runsOf(stale),
+        extensions: common.extensions,
+        recorded: countsOf(above),
+        rows: above.length,
+        isBesides,
+      },
+    },
+    {
+      severity: isBesides ? 'warning' : 'critical',
+      evidence: isBesides ? [...rowEvidence(situation), ...views.map(binaryEvidence)] : evidenceOf(situation, stale),
+      extensionsMissing: missingOf(situation, stale),
+      command: { name: isBesides ? 'status' : 'recover', cluster, options: {} },
+    },
+  );
 }
 
 /** Somebody serves on the count that all share: members whose start meets a row above it can't come up. */
@@ -83,37 +100,49 @@ function whileServing(situation: Situation, stale: StaleRows): readonly Finding[
   if (blocked.length === 0 && owners.length === 0) return [];
   const named = views.filter((view) => blocked.includes(view) || owners.includes(view));
   return [
-    {
-      kind: 'stale-counter-while-serving',
-      severity: 'critical',
-      members: namesOf(named),
-      title: `${listNames(serving)} ${verb(serving.length, 'serves', 'serve')} with ${common.extensions} API extensions, but the database records ${countsOf(above)} for others`,
-      cause:
-        `Every member has the same LXD, yet the database records a higher number of API extensions in ${verb(above.length, 'one row', `${above.length} rows`)}. ` +
-        `${listNames(named)} can't start: ${verb(named.length, 'it', 'each')} sees the higher row, takes itself for outdated and exits. ` +
-        `${listNames(serving)} would fail in the same way at the next restart, so do not restart anything now. ` +
-        `Since somebody serves, the rows can be corrected in the live database.`,
-      evidence: evidenceOf(situation, stale),
-      extensionsMissing: missingOf(situation, stale),
-      next: `Correct the rows through a serving member, after an approval: recover ${situation.cluster}`,
-    },
+    findingOf(
+      {
+        kind: 'stale-counter-while-serving',
+        members: namesOf(named),
+        says: {
+          serving: namesOf(serving),
+          extensions: common.extensions,
+          recorded: countsOf(above),
+          rows: above.length,
+        },
+      },
+      {
+        severity: 'critical',
+        evidence: evidenceOf(situation, stale),
+        extensionsMissing: missingOf(situation, stale),
+        command: { name: 'recover', cluster: situation.cluster, options: {} },
+      },
+    ),
   ];
 }
 
 function selfHealing(situation: Situation, stale: StaleRows): Finding {
-  return {
-    kind: 'self-healing-version',
-    severity: 'warning',
-    members: namesOf(stale.views),
-    title: `Every member runs ${runsWords(stale)}, which corrects the recorded ${countsOf(stale.above)} by itself`,
-    cause:
-      `The database records more API extensions than the installed LXD has, but this LXD does not fail on that: a starting member writes its own row and waits for the others. ` +
-      `When the last member has started, all of them come up within a minute. ` +
-      `No change to the database is needed; a member that stays down keeps the others waiting.`,
-    evidence: evidenceOf(situation, stale),
-    extensionsMissing: [],
-    next: `Start members that are stopped, wait a minute, then look again: status ${situation.cluster}`,
-  };
+  const { views } = stale;
+  const stopped = views.filter(({ phase }) => phase === 'stopped');
+  return findingOf(
+    {
+      kind: 'self-healing-version',
+      members: namesOf(views),
+      says: {
+        of: 'all',
+        runs: runsOf(stale),
+        recorded: countsOf(stale.above),
+        stopped: namesOf(stopped),
+        isReset: stopped.some(({ facts }) => facts.unit?.activeState === 'failed'),
+      },
+    },
+    {
+      severity: 'warning',
+      evidence: evidenceOf(situation, stale),
+      extensionsMissing: [],
+      command: { name: 'status', cluster: situation.cluster, options: {} },
+    },
+  );
 }
 
 /** Binaries differ, and those that are not serving wait instead of failing. */
@@ -123,18 +152,15 @@ function selfHealingOfMixed(situation: Situation): readonly Finding[] {
   const waiting = views.filter((view) => view.phase === 'waiting' && view.hasFix === true);
   if (waiting.length === 0) return [];
   return [
-    {
-      kind: 'self-healing-version',
-      severity: 'info',
-      members: namesOf(waiting),
-      title: `${listNames(waiting)} ${verb(waiting.length, 'waits', 'wait')} for the same LXD everywhere and will come up without a change to the database`,
-      cause:
-        `From 5.21.4 and 6.4 on, a member whose version differs from another one's does not fail: it waits and looks again every minute. ` +
-        `As soon as all members have the same LXD, it comes up by itself. Changing the database would not help.`,
-      evidence: waiting.map(binaryEvidence),
-      extensionsMissing: [],
-      next: `Bring all members to one version: recover ${situation.cluster}`,
-    },
+    findingOf(
+      { kind: 'self-healing-version', members: namesOf(waiting), says: { of: 'some' } },
+      {
+        severity: 'info',
+        evidence: waiting.map(binaryEvidence),
+        extensionsMissing: [],
+        command: { name: 'recover', cluster: situation.cluster, options: {} },
+      },
+    ),
   ];
 }
 
@@ -147,14 +173,15 @@ function evidenceOf(situation: Situation, stale: StaleRows): readonly Evidence[]
   return [...fatal.slice(0, 1), ...rowEvidence(situation), ...stale.views.map(binaryEvidence), ...fatal.slice(1)];
 }
 
-function runsWords(stale: StaleRows): string {
-  const words = new Set(stale.views.map(describeInstalled));
-  return words.size === 1 ? [...words].join('') : `a build with ${stale.common.extensions} API extensions`;
+function runsOf(stale: StaleRows): Build {
+  const [first] = stale.views;
+  const releases = new Set(stale.views.map(releaseWord));
+  return releases.size === 1 ? buildOf(first) : { release: null, extensions: stale.common.extensions };
 }
 
-/** `318`, or `402 and 433`. */
-function countsOf(rows: readonly NodeRow[]): string {
-  return [...new Set(rows.map((row) => row.apiExtensions))].toSorted((a, b) => a - b).join(' and ');
+/** Each once, in order. */
+function countsOf(rows: readonly NodeRow[]): readonly number[] {
+  return [...new Set(rows.map((row) => row.apiExtensions))].toSorted((a, b) => a - b);
 }
 
 function missingOf(situation: Situation, stale: StaleRows): readonly string[] {

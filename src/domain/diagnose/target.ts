@@ -2,8 +2,10 @@
  * The version or revision that somebody wants to move to, as numbers. A revision is known only where a member keeps its binary; a
  * version is looked up, but a member's measured binary of that version is believed before the table.
  */
-import type { BinaryFacts } from '../observation.ts';
-import { findRelease, type Release, type ReleaseTable, releaseOf } from '../release.ts';
+import type { BinaryFacts } from '../facts/observation.ts';
+import { findRelease, presentSeries, type Release, type ReleaseTable, releaseOf } from '../facts/release.ts';
+import type { CheckReason } from '../says/check.ts';
+import type { WayCommand } from '../finding/way.ts';
 import { agreedFix } from './binary.ts';
 import type { MemberView, ReachedView, Situation } from './situation.ts';
 
@@ -18,12 +20,12 @@ export interface MoveTarget {
   /** Extension names; empty when unknown. */
   readonly names: readonly string[];
   /** What the reader should know of where the numbers come from. */
-  readonly notes: readonly string[];
+  readonly notes: readonly CheckReason[];
 }
 
 export type TargetAnswer =
   | { readonly kind: 'known'; readonly target: MoveTarget }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  | { readonly kind: 'unknown'; readonly reason: CheckReason };
 
 const REVISION = /^x?\d+$/;
 
@@ -32,23 +34,21 @@ export function targetOf(situation: Situation, to: string): TargetAnswer {
   return REVISION.test(text) ? targetOfRevision(situation, text) : targetOfVersion(situation, text);
 }
 
-/** The series that the members follow now. */
-export function presentSeries(situation: Situation): readonly string[] {
-  return [...new Set(situation.reached.flatMap((view) => releaseOfView(situation.releases, view)?.series ?? []))];
-}
-
 /**
  * A command to ask about a move: to the newest release of the members' own series that knows `schema`, else to the first release
  * that does. Without one there is nothing to name, and the long answer is offered.
  */
-export function askCommand(situation: Situation, schema = 0): string {
-  const present = presentSeries(situation);
+export function askCommand(situation: Situation, schema = 0): WayCommand {
+  const present = presentSeries(situation.releases, situation.reached);
   const fit = situation.releases.releases.filter(
     (one) => one.schema >= schema && releaseOf(one.version) === one.version,
   );
   const version =
     fit.findLast((one) => present.includes(one.series))?.version ?? (schema > 0 ? fit[0]?.version : undefined);
-  return version === undefined ? `explain ${situation.cluster}` : `check ${situation.cluster} --to ${version}`;
+  const { cluster } = situation;
+  return version === undefined
+    ? { name: 'explain', cluster, options: {} }
+    : { name: 'check', cluster, options: { to: version } };
 }
 
 /** The first release of a series that waits instead of failing; null when the series has none. */
@@ -63,11 +63,7 @@ function releaseOfView(releases: ReleaseTable, view: MemberView): Release | null
 function targetOfVersion(situation: Situation, text: string): TargetAnswer {
   const release = findRelease(situation.releases, text);
   if (release === null) {
-    const reason =
-      releaseOf(text) === null
-        ? 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'
-        : 'This version is not in the table of releases, and no number is guessed for it.';
-    return { kind: 'unknown', reason };
+    return { kind: 'unknown', reason: { of: releaseOf(text) === null ? 'no-version' : 'unlisted' } };
   }
   const measured = situation.reached.find(
     (view) =>
@@ -75,15 +71,11 @@ function targetOfVersion(situation: Situation, text: string): TargetAnswer {
   )?.installed;
   const extensions = measured?.extensions ?? release.extensions;
   const names = measured?.names ?? situation.releases.extensionNames(release.version);
-  const note =
-    extensions === release.extensions
-      ? []
-      : [
-          `The build of ${release.version} on the members has ${extensions} API extensions, not the ${release.extensions} of the release.`,
-        ];
+  const { version, extensions: usual } = release;
+  const notes: readonly CheckReason[] = extensions === usual ? [] : [{ of: 'other-count', version, extensions, usual }];
   return {
     kind: 'known',
-    target: { ...release, extensions, schema: measured?.schema ?? release.schema, names, notes: note },
+    target: { ...release, extensions, schema: measured?.schema ?? release.schema, names, notes },
   };
 }
 
@@ -91,26 +83,15 @@ function targetOfRevision(situation: Situation, revision: string): TargetAnswer 
   const holders = situation.reached.flatMap((view) => keptBinary(view, revision).map((binary) => ({ view, binary })));
   const first = holders[0];
   if (first === undefined) {
-    return {
-      kind: 'unknown',
-      reason:
-        'No member that answered keeps this revision with a binary that could be read, so its number of API extensions is not known.',
-    };
+    return { kind: 'unknown', reason: { of: 'no-binary' } };
   }
   const numbers = new Set(holders.map(({ binary }) => `${binary.extensions}/${binary.schema}`));
   if (numbers.size > 1) {
-    return {
-      kind: 'unknown',
-      reason: 'Members have different binaries under this revision: revisions are numbered per architecture.',
-    };
+    return { kind: 'unknown', reason: { of: 'several-binaries' } };
   }
   const architectures = new Set(situation.reached.map((view) => view.architecture));
   if (architectures.size > 1) {
-    return {
-      kind: 'unknown',
-      reason:
-        'The members have different architectures, and a revision exists for one of them only: ask for a version instead.',
-    };
+    return { kind: 'unknown', reason: { of: 'several-architectures' } };
   }
   const { extensions, schema, localSchema, names } = first.binary;
   const label = holders.find(({ view }) => view.revision === revision)?.view;
@@ -126,7 +107,7 @@ function targetOfRevision(situation: Situation, revision: string): TargetAnswer 
       series: fits[0]?.series ?? null,
       lts: fits[0]?.lts ?? false,
       names: names ?? [],
-      notes: lacking.length === 0 ? [] : ['Not every member keeps this revision: snapd must download it there first.'],
+      notes: lacking.length === 0 ? [] : [{ of: 'not-downloaded' }],
     },
   };
 }
@@ -153,6 +134,6 @@ function releasesThatFit(
   );
   const labelled = label === undefined ? null : releaseOfView(situation.releases, label);
   if (labelled !== null) return same.filter((one) => one.series === labelled.series);
-  const present = presentSeries(situation);
+  const present = presentSeries(situation.releases, situation.reached);
   return same.filter((one) => present.includes(one.series));
 }

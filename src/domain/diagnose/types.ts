@@ -2,9 +2,9 @@
  * What the diagnosis hands on: per member what was made of its facts, the table that was believed, and the findings. Types alone;
  * the status card, the planner and the JSON contract read them, so a fact that could not be known is null here, never a default.
  */
-import type { Finding } from '../finding.ts';
-import type { MemberName } from '../ids.ts';
-import type { NodeRow, NodesTable } from '../observation.ts';
+import type { Finding } from '../finding/finding.ts';
+import type { MemberName } from '../base/ids.ts';
+import type { NodeRow, NodesTable } from '../facts/observation.ts';
 
 /**
  * `serving`: `/internal/ready` says 200. `waiting`: alive, not ready, not restarting (for other members' versions, or for a leader).

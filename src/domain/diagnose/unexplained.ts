@@ -1,12 +1,15 @@
 /**
  * The last look: is anybody down of whom no rule has spoken? What can be said without a cause is said here, and it is little.
  */
-import type { Finding, FindingKind } from '../finding.ts';
+import { type Finding, findingOf } from '../finding/finding.ts';
+import type { Told } from '../says/index.ts';
+import { commandTo } from '../finding/way.ts';
+import { saidIn } from './causes.ts';
 import { fatalEvidence, unitEvidence } from './daemon.ts';
-import { waitsFor } from './log.ts';
-import { currentFatal, type ReachedView, type Situation } from './situation.ts';
+import { startedAt, waitsFor } from './log.ts';
+import { currentFatal, memberNow, type ReachedView, type Situation } from './situation.ts';
 import { clusterWorks, isServing } from './skew.ts';
-import { listNames, namesOf, verb } from './text.ts';
+import { logEvidence, namesOf } from './text.ts';
 
 /**
  * The net below all rules: whoever was reached, does not serve, and is named in no finding yet. Without it a member could be down
@@ -16,7 +19,8 @@ export function unexplainedDown(situation: Situation, named: ReadonlySet<string>
   const rest = situation.reached.filter(
     (view) => !isServing(view) && view.facts.install !== 'absent' && !named.has(view.member),
   );
-  const starting = rest.filter((view) => view.phase === 'waiting');
+  const hanging = rest.filter((view) => view.phase === 'waiting' && hangs(view));
+  const starting = rest.filter((view) => view.phase === 'waiting' && !hanging.includes(view));
   const crashing = rest.filter((view) => view.phase === 'crash-looping');
   const behind = crashing.filter((view) => currentFatal(view)?.pattern === 'behind_fatal');
   const silent = crashing.filter((view) => !behind.includes(view));
@@ -24,55 +28,68 @@ export function unexplainedDown(situation: Situation, named: ReadonlySet<string>
   const unclear = rest.filter(
     (view) => view.facts.install === 'snap' && (view.phase === 'unknown' || view.phase === 'stopped'),
   );
+  const ages = starting.flatMap((view) => startingFor(view) ?? []);
   return [
-    ...plain(situation, 'daemon-down', starting, startingText(starting)),
-    ...plain(situation, 'probe-incomplete', behind, [
-      `${listNames(behind)} ${verb(behind.length, 'fails', 'fail')} with "version is behind", but what the other members have is not known`,
-      `LXD on ${listNames(behind)} sees a higher version recorded in the database and exits at every start. ` +
-        `Whether the record is outdated or another member really has that version can't be told: a member or the table could not be read. ` +
-        `A change on a guess could make things worse.`,
-    ]),
-    ...plain(situation, 'crash-loop-other-cause', silent, [
-      `${listNames(silent)} ${verb(silent.length, 'fails', 'fail')} at every start, and the log does not say why`,
-      `LXD is started again and again on ${listNames(silent)}, and no line that was recognised explains it. ` +
-        `Without a proven cause no repair is offered.`,
-    ]),
-    ...plain(situation, 'probe-incomplete', unclear, [
-      `What LXD does on ${listNames(unclear)} could not be told`,
-      `${listNames(unclear)} answered, but the answers do not say whether LXD serves, waits or fails there. ` +
-        `It may be between two states; a second look in a minute often settles it.`,
-    ]),
+    ...hanging.map((view) => hangingStart(situation, view)),
+    ...plain(situation, starting, {
+      kind: 'daemon-down',
+      members: namesOf(starting),
+      says: {
+        of: 'starting',
+        forMs: ages.length === 0 ? null : Math.max(...ages),
+        isLeaderless: starting.some((view) => waitsFor(view.facts) === 'leader'),
+      },
+    }),
+    ...plain(situation, behind, { kind: 'probe-incomplete', members: namesOf(behind), says: { of: 'behind' } }),
+    ...plain(situation, silent, { kind: 'crash-loop-other-cause', members: namesOf(silent), says: { line: null } }),
+    ...plain(situation, unclear, { kind: 'probe-incomplete', members: namesOf(unclear), says: { of: 'daemon' } }),
   ];
 }
 
-function startingText(views: readonly ReachedView[]): readonly [string, string] {
-  const leaderless = views.some((view) => waitsFor(view.facts) === 'leader');
-  return [
-    `LXD on ${listNames(views)} is alive, but not ready yet`,
-    `The daemon runs on ${listNames(views)} and does not serve yet. ` +
-      (leaderless
-        ? `Its log says that it looks for a leader of the database: other members must run before it can go on.`
-        : `It has just been started, or it is about to notice that the others are in step, which takes up to a minute.`),
-  ];
+/** A start takes minutes at most, also with many instances and pools, in ms. */
+const START_MS = 10 * 60_000;
+
+/** How long a member has been starting, by its own log; null when that does not reach back to the start. */
+function startingFor(view: ReachedView): number | null {
+  const at = startedAt(view.facts);
+  return at === null ? null : memberNow(view.observation) - at;
 }
 
-function plain(
-  situation: Situation,
-  kind: FindingKind,
-  views: readonly ReachedView[],
-  [title, cause]: readonly [string, string],
-): readonly Finding[] {
+function hangs(view: ReachedView): boolean {
+  return waitsFor(view.facts) === null && (startingFor(view) ?? 0) > START_MS;
+}
+
+/** It runs, it waits for nobody, and it has not come up for far too long. */
+function hangingStart(situation: Situation, view: ReachedView): Finding {
+  const { member } = view;
+  const last = view.facts.log.findLast((line) => line.pattern === 'last_line') ?? null;
+  return findingOf(
+    {
+      kind: 'daemon-down',
+      members: [member],
+      says: {
+        of: 'hanging',
+        forMs: startingFor(view) ?? 0,
+        // LXD says which part it brings up next: that is where it hangs.
+        at: /network/i.test(last?.said ?? '') ? 'networks' : 'storage',
+        said: last === null ? null : saidIn(last),
+      },
+    },
+    {
+      severity: clusterWorks(situation) ? 'warning' : 'critical',
+      evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(view)],
+      command: commandTo('status', situation.cluster),
+    },
+  );
+}
+
+function plain(situation: Situation, views: readonly ReachedView[], told: Told): readonly Finding[] {
   if (views.length === 0) return [];
   return [
-    {
-      kind,
+    findingOf(told, {
       severity: clusterWorks(situation) ? 'warning' : 'critical',
-      members: namesOf(views),
-      title,
-      cause,
       evidence: views.flatMap((view) => [...fatalEvidence(view), unitEvidence(view)]),
-      extensionsMissing: [],
-      next: `Look again in a minute: status ${situation.cluster}`,
-    },
+      command: commandTo('status', situation.cluster),
+    }),
   ];
 }

@@ -2,16 +2,17 @@
  * Instances that LXD itself will start when it becomes ready (recovery rules, "Before"): what a person would otherwise be surprised
  * by. Owns who is concerned and the bounded lists; unknown is null, never an empty list.
  */
-import type { AutostartFacts } from '../observation.ts';
-import type { MemberStarts, Strategy } from '../plan.ts';
-import type { PlannerView, ReachedMember } from './view.ts';
+import type { AutostartFacts } from '../facts/observation.ts';
+import type { MemberStarts } from '../plan/plan.ts';
+import type { StrategyRules } from '../strategies/strategy.ts';
+import type { PlannerView, ReachedMember } from '../strategies/shared/view.ts';
 
 /** Names per member that a plan carries. */
 const MOST_NAMES = 20;
 
 /** Null when it could not be read. Members where it starts nothing are left out. */
-export function startsOf(view: PlannerView, strategy: Strategy): readonly MemberStarts[] | null {
-  const concerned = becomingReady(view, strategy);
+export function startsOf(view: PlannerView, rules: StrategyRules): readonly MemberStarts[] | null {
+  const concerned = becomingReady(view, rules);
   const table = tableOf(view);
   if (concerned.length === 0) return [];
   if (table === null || concerned.some(({ facts }) => facts.instances === null)) return null;
@@ -31,25 +32,9 @@ export function startsOf(view: PlannerView, strategy: Strategy): readonly Member
   });
 }
 
-/** For the card. */
-export function startsWords(view: PlannerView, strategy: Strategy): readonly string[] {
-  const starts = startsOf(view, strategy);
-  if (starts === null) {
-    return [
-      'Which instances LXD will start when it becomes ready could not be read: those with boot.autostart, and those that ran when it last wrote their state.',
-    ];
-  }
-  if (starts.length === 0) return ['When LXD becomes ready it starts no instance that does not run now.'];
-  const lists = starts.map(({ member, instances, more, cut }) => {
-    const names = [...instances, ...(more > 0 ? [`${more} more`] : []), ...(cut ? ['perhaps others'] : [])];
-    return `${member}: ${names.join(', ')}`;
-  });
-  return [`When LXD becomes ready it starts instances by itself that don't run now. ${lists.join('; ')}.`];
-}
-
 /** A daemon that serves on starts nothing; the other strategies leave none serving on, or are refused where one serves. */
-function becomingReady(view: PlannerView, strategy: Strategy): readonly ReachedMember[] {
-  return view.reached.filter(({ phase }) => strategy !== 'sql-live' || phase !== 'serving');
+function becomingReady(view: PlannerView, { leavesServing }: StrategyRules): readonly ReachedMember[] {
+  return view.reached.filter(({ phase }) => !leavesServing || phase !== 'serving');
 }
 
 /** The live database before a dump, and of dumps the one whose rows are believed. */

@@ -1,47 +1,37 @@
 /**
- * From a diagnosis to a plan or a refusal: pure. Owns the decision alone; guards say why not, stages say what, words say what a
- * person must know. A strategy that was named is planned or refused, never replaced by another.
+ * From a diagnosis to a plan or a refusal: pure. Owns the decision alone; each strategy has its rules. One that was named is planned or
+ * refused, never replaced by another.
  */
+import type { Baseline, Plan, Strategy } from '../plan/plan.ts';
+import { planFacts } from '../plan/plan-facts.ts';
+import { RULES } from '../strategies/index.ts';
+import { notNow, type Reason } from '../strategies/shared/reasons.ts';
+import { equalTargets } from '../strategies/shared/targets.ts';
+import { viewOf, type PlanInput, type PlannerView } from '../strategies/shared/view.ts';
+import type { Verbs } from '../plan/verb.ts';
+import { noteLxcfs } from '../verify/lxcfs.ts';
+import type { Answer } from './answer.ts';
 import { startsOf } from './autostart.ts';
-import { fingerprint } from '../fingerprint.ts';
-import type { Baseline, GivenUp, MemberTarget, Plan, Planned, PlanStage, RefusalReason, Strategy } from '../plan.ts';
+import { alternativesTo, recommendedOf } from './choose.ts';
+import { asDiagnosed } from './diagnosed.ts';
 import { nextOf } from './next.ts';
-import { assertNever } from '../assert-never.ts';
-import { deadRowView } from './dead-row.ts';
-import { movedTargets, requireMove, type Move } from './move.ts';
-import { liveTargets } from './live-rows.ts';
-import {
-  deadRowStages,
-  moveStages,
-  removeStages,
-  patchInPlaceStages,
-  sqlLiveStages,
-  stopPatchStartStages,
-} from './stages.ts';
-import { alternativesTo, reasonsAgainst, recommendedOf } from './strategies.ts';
-import { viewOf, type PlanInput, type PlannerView } from './view.ts';
-import { givenUpBefore, requireUndoMove, unconsumed } from './undo.ts';
-import { givenUpIn } from './words-dead-row.ts';
-import { wordsOf } from './words.ts';
+import { numbered } from './steps.ts';
 
-export type { PlanInput } from './view.ts';
+export type { PlanInput } from '../strategies/shared/view.ts';
 
-const TAKES_TARGET: ReadonlySet<Strategy | null> = new Set(['align-revision', 'planned-downgrade']);
-
-export function planRecovery(input: PlanInput): Planned {
+export function planRecovery(input: PlanInput, verbs: Verbs): Answer {
   const view = viewOf(input);
   const recommended = recommendedOf(view);
   const wanted = input.strategy ?? recommended;
-  if (typeof input.to === 'string' && !TAKES_TARGET.has(input.strategy)) {
-    const text = '--to goes with --strategy planned-downgrade, or with align-revision.';
-    return refuse(view, [{ code: 'strategy-not-available', text }], recommended);
+  if (typeof input.to === 'string' && (input.strategy === null || !RULES[input.strategy].takesTarget)) {
+    return refuse(view, [notNow({ of: 'target-not-taken' })], recommended);
   }
-  if (wanted === null) return refuse(view, reasonsAgainst(view, 'patch-in-place'), null);
-  const reasons = reasonsAgainst(view, wanted);
+  if (wanted === null) return refuse(view, RULES['patch-in-place'].against(view), null);
+  const reasons = RULES[wanted].against(view);
   if (reasons.length > 0) return refuse(view, reasons, recommended);
   return {
     kind: 'plan',
-    plan: planOf(view, wanted),
+    plan: planOf(view, wanted, verbs),
     recommended: wanted === recommended,
     alternatives: alternativesTo(view, wanted),
   };
@@ -53,19 +43,23 @@ export function baselineOf(input: PlanInput): Baseline {
   return baseline(view, input.strategy ?? recommendedOf(view));
 }
 
-function refuse(view: PlannerView, reasons: readonly RefusalReason[], instead: Strategy | null): Planned {
-  const next = nextOf(view, { reasons, possible: instead, usual: reasonsAgainst(view, 'patch-in-place') });
+function refuse(view: PlannerView, reasons: readonly Reason[], instead: Strategy | null): Answer {
+  const way = nextOf(view, { reasons, possible: instead, usual: RULES['patch-in-place'].against(view) });
   return {
     kind: 'refusal',
-    refusal: { cluster: view.input.cluster.name, reasons, next },
+    cluster: view.input.cluster.name,
+    reasons: asDiagnosed(view, reasons),
+    next: { way, isFound: view.input.diagnosis.findings.some((finding) => finding.way === way) },
     alternatives: alternativesTo(view, null),
   };
 }
 
-function planOf(view: PlannerView, strategy: Strategy): Plan {
+function planOf(view: PlannerView, strategy: Strategy, verbs: Verbs): Plan {
   const { input } = view;
-  const givenUp = givenUpOf(view, strategy);
-  const stages = stagesOf(view, strategy);
+  const rules = RULES[strategy];
+  const { keep, olderThanMs } = input.cluster.backups;
+  const givenUp = rules.givenUp?.(view) ?? null;
+  const stages = numbered(verbs, rules.stages(view));
   const healing = stages
     .flatMap(({ steps }) => steps.map(({ call }) => (call.kind === 'healing-back' ? call.thresholdS : null)))
     .find((threshold) => threshold !== null);
@@ -76,80 +70,26 @@ function planOf(view: PlannerView, strategy: Strategy): Plan {
     ...(typeof input.to === 'string' ? { to: input.to } : {}),
     ...(input.undo === undefined || input.undo === null ? {} : { undoes: input.undo }),
     ...(givenUp === null ? {} : { givenUp }),
+    ...(rules.upgrade === undefined ? {} : { upgrade: rules.upgrade(view) }),
     ...(healing === undefined ? {} : { healingS: healing }),
-    instancesPolicy: strategy === 'stop-patch-start' ? input.instances : 'keep',
+    instancesPolicy: rules.heedsInstances ? input.instances : 'keep',
     stages,
     baseline: baseline(view, strategy),
-    starts: startsOf(view, strategy),
-    ...wordsOf(view, strategy),
-    fingerprint: fingerprint(input.observation, input.diagnosis),
+    starts: startsOf(view, rules),
+    ...rules.effects(view),
+    around: { keep, olderThanMs },
+    facts: planFacts(input.observation, input.diagnosis),
   };
-}
-
-function givenUpOf(view: PlannerView, strategy: Strategy): GivenUp | null {
-  if (strategy === 'unblock-dead-row') return givenUpIn(view);
-  return strategy === 'rollback' ? givenUpBefore(view) : null;
-}
-
-function stagesOf(view: PlannerView, strategy: Strategy): readonly PlanStage[] {
-  switch (strategy) {
-    case 'sql-live':
-      return sqlLiveStages(view);
-    case 'align-revision':
-      return moveStages(view, requireMove(view), false);
-    case 'planned-downgrade':
-      return moveStages(view, requireMove(view), true);
-    case 'rollback':
-      return rollbackStages(view);
-    case 'patch-in-place':
-      return patchInPlaceStages(view);
-    case 'stop-patch-start':
-      return stopPatchStartStages(view);
-    case 'unblock-dead-row':
-      return deadRowStages(view);
-    default:
-      return assertNever(strategy);
-  }
-}
-
-function rollbackStages(view: PlannerView): readonly PlanStage[] {
-  const undo = view.input.undo ?? null;
-  if (undo !== null && unconsumed(view).length > 0) return removeStages(view, undo.run);
-  return moveStages(view, requireUndoMove(view), false);
 }
 
 function baseline(view: PlannerView, strategy: Strategy | null): Baseline {
   return {
-    ...targetsOf(view, strategy),
+    ...(strategy === null ? equalTargets(view) : RULES[strategy].targets(view)),
     instances: view.reached.map(({ member, facts }) => ({
       member,
       pids: facts.instances?.running.map(({ pid }) => pid) ?? [],
     })),
-    lxcfs: view.reached.map(({ member, facts }) => ({ member, pid: facts.lxcfsPid })),
+    lxcfs: view.reached.flatMap(({ member, facts }) => noteLxcfs(member, facts)),
     changes: view.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
   };
-}
-
-function targetsOf(view: PlannerView, strategy: Strategy | null): Pick<Baseline, 'targets' | 'databaseSchema'> {
-  const databaseSchema = view.rows?.databaseSchema ?? 0;
-  if (strategy === 'sql-live') return { targets: liveTargets(view), databaseSchema };
-  if (strategy === 'unblock-dead-row') return { targets: equalTargets(deadRowView(view)), databaseSchema };
-  // Nothing but the file is held against the end when only the file goes.
-  if (strategy === 'rollback' && unconsumed(view).length > 0) return { targets: [], databaseSchema };
-  const move = findMove(view, strategy);
-  if (move === null) return { targets: equalTargets(view), databaseSchema };
-  return { targets: movedTargets(view, move), databaseSchema: Math.max(databaseSchema, move.target.schema) };
-}
-
-function findMove(view: PlannerView, strategy: Strategy | null): Move | null {
-  if (strategy === 'rollback') return requireUndoMove(view);
-  return strategy === 'align-revision' || strategy === 'planned-downgrade' ? requireMove(view) : null;
-}
-
-function equalTargets(view: PlannerView): readonly MemberTarget[] {
-  return view.reached.flatMap(({ member, row }) =>
-    row === null || view.binary === null
-      ? []
-      : [{ member, rowId: row.id, extensions: view.binary.extensions, schema: view.binary.schema }],
-  );
 }

@@ -2,8 +2,8 @@
  * The end as the cluster shows it: the database's schema unchanged, each member's status as it should be, and heartbeats that go
  * on after all were ready. Equal rows and ONLINE alone prove nothing.
  */
-import type { MemberName } from '../ids.ts';
-import type { MemberTarget } from '../plan.ts';
+import type { MemberName } from '../base/ids.ts';
+import type { MemberTarget } from '../plan/plan.ts';
 import type { EndQuestion, Unmet } from './types.ts';
 
 export function checkCluster(question: EndQuestion): readonly Unmet[] {
@@ -21,14 +21,15 @@ export function checkCluster(question: EndQuestion): readonly Unmet[] {
 function checkSchema({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
   const rows = diagnosis.rows;
   if (rows === null || rows.source !== 'live') {
-    return [{ code: 'no-live-rows', member: null, text: 'No member reads the live database.', lasting: false }];
+    return [{ code: 'no-live-rows', member: null, lasting: false }];
   }
   if (rows.databaseSchema === plan.baseline.databaseSchema) return [];
   return [
     {
       code: 'schema-changed',
       member: null,
-      text: `The database's schema is ${rows.databaseSchema ?? 'not known'}, not ${plan.baseline.databaseSchema}.`,
+      schema: rows.databaseSchema,
+      planned: plan.baseline.databaseSchema,
       lasting: rows.databaseSchema !== null,
     },
   ];
@@ -43,8 +44,7 @@ function checkHealing({ plan, observation, settingsAreBack }: EndQuestion): read
   );
   const other = read.find((value) => value !== wanted);
   if (read.length > 0 && other === undefined) return [];
-  const text = `cluster.healing_threshold ${other === undefined ? 'could not be read' : `is ${other} s`}; it was ${wanted} s before the run.`;
-  return [{ code: 'healing', member: null, text, lasting: false }];
+  return [{ code: 'healing', member: null, seconds: other ?? null, before: wanted, lasting: false }];
 }
 
 /** All that can be said of a member that was given up: its row. It is not looked at, and it must not have written again. */
@@ -52,9 +52,8 @@ function checkGivenUp({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
   const { givenUp } = plan;
   const row = diagnosis.rows?.rows.find(({ id }) => id === givenUp?.rowId);
   if (givenUp === undefined || row?.apiExtensions === givenUp.extensions) return [];
-  const { member } = givenUp;
-  const text = `The row of ${member}, which was given up, holds ${row?.apiExtensions ?? 'nothing'} and not ${givenUp.extensions}.`;
-  return [{ code: 'dead-row', member, text, lasting: false }];
+  const { member, extensions: planned } = givenUp;
+  return [{ code: 'dead-row', member, extensions: row?.apiExtensions ?? null, planned, lasting: false }];
 }
 
 /**
@@ -72,8 +71,7 @@ function checkStatus({ plan, observation, diagnosis }: EndQuestion, target: Memb
   const isFine = (status: string): boolean => status === wanted || (mayBlock && status === 'blocked');
   const odd = said.find((status) => !isFine(status));
   if (said.length > 0 && odd === undefined) return [];
-  const text = odd === undefined ? `No member lists the status of ${member}.` : `LXD lists ${member} as ${odd}.`;
-  return [{ code: 'status', member, text, lasting: false }];
+  return [{ code: 'status', member, listed: odd ?? null, lasting: false }];
 }
 
 /** Two advances, one of them later than the moment at which all were ready. */
@@ -83,12 +81,5 @@ function checkHeartbeats({ history }: EndQuestion, member: MemberName): readonly
   const atReady = history.heartbeatsAtReady[member] ?? null;
   const later = history.allReadyAt !== null && atReady !== null && (seen.at(-1) ?? 0) > atReady;
   if (advances >= 2 && later) return [];
-  return [
-    {
-      code: 'heartbeat',
-      member,
-      text: `${member} has shown ${advances} of 2 new heartbeats${later ? '' : ', none of them since all are ready'}.`,
-      lasting: false,
-    },
-  ];
+  return [{ code: 'heartbeat', member, advances, isSinceReady: later, lasting: false }];
 }

@@ -1,9 +1,10 @@
 /**
- * The end as one member's host shows it: no refresh that Lockstep didn't start, LXCFS and every instance of before alive, and
- * nothing of ours left.
+ * The end as one member's host shows it: no refresh that Lockstep didn't start, every instance of before alive and with
+ * its LXCFS, and nothing of ours left.
  */
-import type { MemberName } from '../ids.ts';
-import type { MemberFacts, SnapChange } from '../observation.ts';
+import type { MemberName } from '../base/ids.ts';
+import type { MemberFacts, SnapChange } from '../facts/observation.ts';
+import { checkLxcfs } from './lxcfs.ts';
 import type { EndQuestion, Unmet } from './types.ts';
 
 export function checkHost(question: EndQuestion, member: MemberName): readonly Unmet[] {
@@ -18,36 +19,39 @@ export function checkHost(question: EndQuestion, member: MemberName): readonly U
 
 function checkLeftovers(member: MemberName, { leftovers }: MemberFacts): readonly Unmet[] {
   if (leftovers !== null && leftovers.patchGlobal === null) return [];
-  const text =
-    leftovers === null
-      ? `Whether a patch file is left on ${member} could not be read.`
-      : `A patch file is left on ${member}.`;
-  return [{ code: 'left-over', member, text, lasting: false }];
+  return [{ code: 'left-over', member, isRead: leftovers !== null, lasting: false }];
 }
 
 function checkChanges(question: EndQuestion, member: MemberName, { changes }: MemberFacts): readonly Unmet[] {
   const before = question.plan.baseline.changes.find((one) => one.member === member)?.ids ?? [];
-  const since = (changes ?? []).filter((change) => !before.includes(change.id) && !isOurs(change));
-  const ours = isRefreshed(question, member) ? since.findIndex(({ summary }) => /^Refresh "lxd"/.test(summary)) : -1;
+  const refreshed = isRefreshed(question, member);
+  const since = (changes ?? []).filter(
+    (change) => !before.includes(change.id) && !isOurs(change) && !(refreshed && isUndone(change)),
+  );
+  const ours = refreshed ? since.findIndex(({ summary }) => MOVES.test(summary)) : -1;
   const foreign = since.filter((_, index) => index !== ours);
   if (foreign.length === 0) return [];
-  return [
-    {
-      code: 'snap-change',
-      member,
-      text: `snapd changed LXD on ${member} during the run (change ${foreign.map(({ id }) => id).join(', ')}).`,
-      lasting: true,
-    },
-  ];
+  return [{ code: 'snap-change', member, changes: foreign.map(({ id }) => id), lasting: true }];
 }
 
-/** The plan refreshes this member: the first refresh since is its own. */
+/** What another revision is called, from the store or from a file. */
+const MOVES = /^(?:Refresh "lxd"|Install "lxd" snap)/;
+
+/** The plan moves this member: the first such change since is its own. */
 function isRefreshed({ plan }: EndQuestion, member: MemberName): boolean {
-  return plan.stages.some(({ steps }) => steps.some((step) => step.member === member && step.call.kind === 'refresh'));
+  return plan.stages.some(({ steps }) =>
+    steps.some(({ member: on, call }) => on === member && (call.kind === 'refresh' || call.kind === 'install-staged')),
+  );
 }
 
-/** Holding, releasing and stopping leave changes of their own. */
+/** By snapd itself; the step then asks again. */
+function isUndone({ status, summary }: SnapChange): boolean {
+  return (status === 'Error' || status === 'Undone') && MOVES.test(summary);
+}
+
+/** Holding, releasing, stopping and following a channel or a cohort leave changes of their own. */
 function isOurs({ summary }: SnapChange): boolean {
+  if (/^Switch "lxd"/.test(summary)) return true;
   return /\bhold\b|\bservices?\b/i.test(summary) && !/\b(auto-)?refresh "|\brevert\b|\binstall\b/i.test(summary);
 }
 
@@ -58,36 +62,13 @@ function stopsInstances({ plan }: EndQuestion, member: MemberName): boolean {
   );
 }
 
-function checkLives(question: EndQuestion, member: MemberName, facts: MemberFacts): readonly Unmet[] {
-  const { baseline } = question.plan;
-  const lxcfs = baseline.lxcfs.find((one) => one.member === member)?.pid ?? null;
-  const pids = baseline.instances.find((one) => one.member === member)?.pids ?? [];
+function checkLives({ plan }: EndQuestion, member: MemberName, facts: MemberFacts): readonly Unmet[] {
+  const pids = plan.baseline.instances.find((one) => one.member === member)?.pids ?? [];
+  if (pids.length > 0 && facts.instances === null) {
+    return [{ code: 'instances-unknown', member, lasting: false }];
+  }
   const alive = new Set(facts.instances?.running.map(({ pid }) => pid));
   const dead = pids.filter((pid) => !alive.has(pid));
-  const unread = pids.length > 0 && facts.instances === null;
-  return [
-    ...(lxcfs !== null && facts.lxcfsPid !== lxcfs
-      ? [
-          {
-            code: 'lxcfs-ended',
-            member,
-            text: `LXCFS on ${member} is not the process of before.`,
-            lasting: facts.lxcfsPid !== null,
-          },
-        ]
-      : []),
-    ...(unread
-      ? [{ code: 'instances-unknown', member, text: `The instances on ${member} could not be read.`, lasting: false }]
-      : []),
-    ...(!unread && dead.length > 0
-      ? [
-          {
-            code: 'instances-ended',
-            member,
-            text: `${dead.length} of ${pids.length} instances on ${member} ended during the run.`,
-            lasting: true,
-          },
-        ]
-      : []),
-  ];
+  const ended: Unmet = { code: 'instances-ended', member, ended: dead.length, all: pids.length, lasting: true };
+  return [...checkLxcfs(plan.baseline, member, facts), ...(dead.length === 0 ? [] : [ended])];
 }

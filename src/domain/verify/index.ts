@@ -5,9 +5,9 @@
  * `NRestarts` is judged over the time of the verification, which lasts two heartbeats anyway, and not over a fixed minute.
  */
 import type { DaemonPhase, Diagnosis } from '../diagnose/types.ts';
-import type { MemberName } from '../ids.ts';
-import type { ClusterObservation, MemberObservation } from '../observation.ts';
-import type { MemberTarget } from '../plan.ts';
+import type { MemberName } from '../base/ids.ts';
+import type { ClusterObservation, MemberObservation } from '../facts/observation.ts';
+import type { MemberTarget } from '../plan/plan.ts';
 import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
 import { checkMember } from './member.ts';

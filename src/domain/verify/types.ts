@@ -1,8 +1,9 @@
 /** What the judgement of a run's end is about: the question, what was seen on the way, and what is missing. Types alone. */
 import type { Diagnosis } from '../diagnose/types.ts';
-import type { MemberName } from '../ids.ts';
-import type { ClusterObservation } from '../observation.ts';
-import type { Plan } from '../plan.ts';
+import type { ClusterObservation } from '../facts/observation.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { EndSays } from '../says/end.ts';
+import type { Verbs } from '../plan/verb.ts';
 
 /** What was true when the run started and can't be read later; kept with the run. */
 export interface StartRecord {
@@ -25,16 +26,11 @@ export interface VerifyHistory {
   readonly restarts: Readonly<Record<string, number | null>>;
 }
 
-export interface Unmet {
-  readonly code: string;
-  readonly member: MemberName | null;
-  /** One sentence. */
-  readonly text: string;
-  /** Waiting can't mend it. */
-  readonly lasting: boolean;
-}
+/** `lasting`: waiting can't mend it. */
+export type Unmet = EndSays & { readonly lasting: boolean };
 
 export interface EndQuestion {
+  readonly verbs: Verbs;
   readonly plan: Plan;
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;

@@ -3,8 +3,8 @@
  * changed its revision when. Pure. What was not seen counts as neither: between two looks that differ, before the first look, after
  * the last one, and while nobody looked.
  */
-import type { FindingKind } from '../finding.ts';
-import type { MemberState, TimelineEntry } from '../timeline.ts';
+import { traitsOf } from '../finding/finding-kinds.ts';
+import { toldState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
 
 interface Span {
   /** ms UTC. */
@@ -28,20 +28,6 @@ export interface HistoryOptions extends Span {
   readonly members: readonly string[];
 }
 
-/** The cluster is out of step while one of these holds, also when every member serves. */
-const OUT_OF_STEP: ReadonlySet<FindingKind> = new Set([
-  'stale-counter',
-  'stale-counter-while-serving',
-  'mixed-binaries',
-  'latent-skew',
-  'upgrade-waiting',
-  'schema-newer',
-  'self-healing-version',
-  'schema-inconsistent',
-  'local-schema-newer',
-  'dead-row-blocks',
-  'quorum-lost',
-]);
 const DOWN: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched']);
 
 export function historyOf(entries: readonly TimelineEntry[], options: HistoryOptions): History {
@@ -78,7 +64,7 @@ type Verdict = 'in-step' | 'out' | 'unknown';
 
 interface Known {
   readonly states: Map<string, MemberState>;
-  /** Those of OUT_OF_STEP that hold. */
+  /** Those that hold and put the cluster out of step. */
   readonly findings: Set<string>;
   /** So many reasons why nobody can say. */
   blind: number;
@@ -99,7 +85,7 @@ function verdictOf({ states, findings, blind }: Known, members: readonly string[
 /** In the order of their times; of one time, in the order in which they were recorded. */
 function changesOf(entries: readonly TimelineEntry[], { seenUntil }: HistoryOptions): readonly Change[] {
   const lastOf = new Map<string, number>();
-  const changes = entries.flatMap((entry) => {
+  const changes = withoutRepeats(entries).flatMap((entry) => {
     const own = changeOf(entry, lastOf);
     const isOne = own.length > 0 || entry.kind === 'not-seen';
     return isOne && entry.since !== undefined && entry.since < entry.happenedAt
@@ -112,6 +98,18 @@ function changesOf(entries: readonly TimelineEntry[], { seenUntil }: HistoryOpti
   return [...changes, ...unseen].toSorted((a, b) => a.at - b.at);
 }
 
+/** Who did the same before and after went on doing it: nothing is open in between. */
+function withoutRepeats(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const before = new Map<string | null, MemberState>();
+  return entries.filter((entry) => {
+    const state = toldState(entry);
+    if (state === null) return true;
+    const isNew = before.get(entry.member) !== state;
+    before.set(entry.member, state);
+    return isNew;
+  });
+}
+
 function blindBetween(from: number, to: number): readonly Change[] {
   return [
     { at: from, apply: (known) => void (known.blind += 1) },
@@ -120,11 +118,12 @@ function blindBetween(from: number, to: number): readonly Change[] {
 }
 
 function changeOf(entry: TimelineEntry, lastOf: Map<string, number>): readonly Change[] {
-  const { kind, member, state, finding, members = [], happenedAt } = entry;
-  if (kind === 'member-state' && member !== null && state !== undefined) {
+  const { kind, member, finding, members = [], happenedAt } = entry;
+  const state = toldState(entry);
+  if (member !== null && state !== null) {
     return [{ at: happenedAt, apply: ({ states }) => void states.set(member, state) }];
   }
-  if (finding === undefined || !OUT_OF_STEP.has(finding)) return [];
+  if (finding === undefined || traitsOf(finding).outOfStep !== true) return [];
   if (kind !== 'finding-appeared' && kind !== 'finding-cleared') return [];
   const key = `${finding}@${members.join(',')}`;
   // A log line may be older than the end of the same finding that was seen before it.

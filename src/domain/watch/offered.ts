@@ -1,15 +1,37 @@
 /**
- * Before trouble: the channel holds another LXD than the members have, and its number of API extensions differs or is not known.
+ * The channel holds another LXD than the members have: an upgrade to plan and, where it comes by itself, trouble ahead. One that comes by
+ * itself and counts the same is neither.
  * Pure: from a look and from what snapd said at another time. Not part of the diagnosis: only the watch asks the store, and a look
  * that did not ask must not seem to have seen the warning go.
  */
-import { oneLine } from '../diagnose/text.ts';
-import type { Diagnosis } from '../diagnose/types.ts';
-import type { Evidence, Finding } from '../finding.ts';
-import type { ClusterObservation } from '../observation.ts';
-import { findRelease, type ReleaseTable } from '../release.ts';
+import { buildOf } from '../diagnose/text.ts';
+import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
+import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import type { ClusterObservation } from '../facts/observation.ts';
+import { findRelease, releaseOf, type ReleaseTable } from '../facts/release.ts';
+import type { Direction } from '../says/offer.ts';
+import { commandTo } from '../finding/way.ts';
 import { type Asked, findAsked, type Follower, followersOf, type OfferMemory } from './offer-memory.ts';
-import { type Behind, type Counted, type Head, offerCause, offerNext, offerTitle } from './offered-words.ts';
+
+/** A member that does not have it yet. */
+type Behind = Follower & MemberAssessment;
+
+interface Head {
+  readonly version: string;
+  readonly revision: string;
+  readonly from: Follower;
+  readonly at: number;
+}
+
+interface Counted {
+  readonly extensions: number;
+  readonly schema: number | null;
+  readonly hasFix: boolean | null;
+  /** The release that has these numbers and that name; null when the build is of none. */
+  readonly release: string | null;
+  /** Read out of the build on a member; else they are the release's. */
+  readonly isMeasured: boolean;
+}
 
 export interface OfferedLook {
   readonly observation: ClusterObservation;
@@ -33,8 +55,8 @@ export function offeredIn(look: OfferedLook): readonly Offered[] {
       return assessed === undefined || one.snap.revision === head.revision ? [] : [{ ...assessed, ...one }];
     });
     const counted = countOf(look, head);
-    if (behind.every((one) => isSame(one, counted))) return [];
-    return [{ finding: findingOf(look, head, counted, behind), key: keyOf(head) }];
+    if (behind.every((one) => isSame(one, counted)) && !behind.some(({ snap }) => snap.held)) return [];
+    return [{ finding: warningOf(look, head, counted, behind), key: keyOf(head) }];
   });
 }
 
@@ -72,28 +94,84 @@ function isSame({ installed }: Behind, counted: Counted | null): boolean {
   return installed.schema === null || counted.schema === null || installed.schema === counted.schema;
 }
 
-function findingOf(look: OfferedLook, head: Head, counted: Counted | null, behind: readonly Behind[]): Finding {
-  const story = { cluster: look.observation.cluster, head, counted, behind };
-  return {
-    kind: 'newer-in-channel',
-    severity: behind.every(({ snap }) => snap.held) ? 'info' : 'warning',
-    members: behind.map(({ member }) => member),
-    title: offerTitle(story),
-    cause: offerCause(story),
-    evidence: evidenceOf(head, behind),
-    extensionsMissing: [],
-    next: offerNext(story),
-  };
+function warningOf(look: OfferedLook, head: Head, counted: Counted | null, behind: readonly Behind[]): Finding {
+  const { cluster } = look.observation;
+  const direction = directionOf(counted, behind);
+  return findingOf(
+    {
+      kind: 'newer-in-channel',
+      members: behind.map(({ member }) => member),
+      says: {
+        channel: channelOf(head),
+        release: releaseOf(head.version),
+        revision: head.revision,
+        counted:
+          counted === null
+            ? null
+            : {
+                extensions: counted.extensions,
+                hasFix: counted.hasFix,
+                assumedOf: counted.isMeasured ? null : counted.release,
+              },
+        direction,
+        raisesSchema: raisesSchema(counted, behind),
+        behind: behind.map((one) => ({ member: one.member, has: buildOf(one), isHeld: one.snap.held })),
+      },
+    },
+    {
+      severity: behind.every(({ snap }) => snap.held) ? 'info' : 'warning',
+      evidence: evidenceOf(head, behind),
+      command: FORWARD.has(direction)
+        ? commandTo('upgrade', cluster)
+        : commandTo('check', cluster, { to: counted?.release ?? head.revision }),
+    },
+  );
+}
+
+/** What nothing is known of is read by the upgrade itself, before anybody approves it. */
+const FORWARD: ReadonlySet<Direction> = new Set(['same', 'more', 'newer-schema', 'unknown']);
+
+function raisesSchema(counted: Counted | null, behind: readonly Behind[]): boolean | null {
+  const own = counted?.schema ?? null;
+  const schemas = behind.map(({ installed }) => installed?.schema ?? null);
+  if (own === null || schemas.includes(null)) return null;
+  return schemas.some((schema) => schema !== null && schema < own);
+}
+
+function directionOf(counted: Counted | null, behind: readonly Behind[]): Direction {
+  if (counted === null) return 'unknown';
+  const counts = behind.flatMap(({ installed }) => (installed === null ? [] : [installed]));
+  if (counts.length < behind.length) return 'unread';
+  const own = counted.schema;
+  if (counts.some(({ schema }) => schema !== null && own !== null && own < schema)) return 'older-schema';
+  if (counts.some(({ extensions }) => extensions > counted.extensions)) return 'fewer';
+  if (counts.some(({ extensions }) => extensions < counted.extensions)) return 'more';
+  return raisesSchema(counted, behind) === true ? 'newer-schema' : 'same';
+}
+
+/** Remote text: named only when it is made of what channels are made of. snapd shortens a long one with `…`. */
+function channelOf({ from }: Head): string | null {
+  const { tracking } = from.snap;
+  return /^[a-z0-9][a-z0-9._/-]{0,60}…?$/i.test(tracking) ? tracking : null;
 }
 
 function evidenceOf({ version, revision, from, at }: Head, behind: readonly Behind[]): readonly Evidence[] {
-  const offered = `snap refresh --list: lxd ${version} (rev ${revision}), tracking ${from.snap.tracking}`;
+  const says = { shows: 'offered', version, revision, channel: from.snap.tracking } as const;
   return [
-    { member: from.member, source: 'snap', at, text: oneLine(offered) },
-    ...behind.map(({ member, snap, installed }): Evidence => {
-      const count = installed === null ? 'number of extensions unknown' : `${installed.extensions} extensions`;
-      const held = snap.held ? 'refreshes held' : 'refreshes not held';
-      return { member, source: 'snap', at: null, text: `${snap.version} (rev ${snap.revision}): ${count}, ${held}` };
-    }),
+    { member: from.member, source: 'snap', at, says },
+    ...behind.map(
+      ({ member, snap, installed }): Evidence => ({
+        member,
+        source: 'snap',
+        at: null,
+        says: {
+          shows: 'installed',
+          version: snap.version,
+          revision: snap.revision,
+          extensions: installed?.extensions ?? null,
+          held: snap.held,
+        },
+      }),
+    ),
   ];
 }

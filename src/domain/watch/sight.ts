@@ -3,8 +3,9 @@
  * whether what is seen is a refresh on its way through the members. Reads the diagnosis alone; remembers nothing.
  */
 import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
-import type { Finding, FindingKind, Severity } from '../finding.ts';
-import type { MemberName } from '../ids.ts';
+import { traitsOf } from '../finding/finding-kinds.ts';
+import type { Finding, FindingKind, Severity } from '../finding/finding.ts';
+import type { MemberName } from '../base/ids.ts';
 
 export interface Trouble {
   /** Kind and members: the same at every look that sees the same, whatever the numbers in its title. */
@@ -12,7 +13,7 @@ export interface Trouble {
   readonly kind: FindingKind;
   readonly severity: Severity;
   readonly members: readonly MemberName[];
-  readonly title: string;
+  readonly finding: Finding;
 }
 
 /** Members that have the new LXD wait for those that don't have it yet. Either may be empty while snapd is still at it. */
@@ -34,56 +35,18 @@ export interface Sight {
   readonly anyServes: boolean;
 }
 
-/** Infos that are said all the same: nothing is wrong yet, and everything is prepared for it. */
-const SAID_THOUGH_INFO: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-held', 'same-count-different-version']);
-
-/** Remarks about a host, or about work under way, that alone don't keep a member from serving. */
-const SIDE_REMARKS: ReadonlySet<FindingKind> = new Set([
-  'auto-refresh-not-held',
-  'clock-skew',
-  'disk-low',
-  'healing-on',
-  'heartbeat-stale',
-  'held-elsewhere',
-  'marker-unreadable',
-  'member-evacuated',
-  'patch-left-over',
-  'recovery-tarball',
-  'refresh-blocked-by-lxd',
-  'refresh-in-progress',
-  'same-count-different-version',
-]);
-
-/** Never said: somebody is at work there and knows it. */
-const NEVER_SAID: ReadonlySet<FindingKind> = new Set(['held-elsewhere', 'refresh-in-progress']);
-
-/** What a refresh that goes from member to member looks like on its way. */
-const ON_THE_WAY: ReadonlySet<FindingKind> = new Set([
-  'upgrade-waiting',
-  'mixed-binaries',
-  'same-count-different-version',
-  'running-differs-from-installed',
-  'refresh-in-progress',
-  'refresh-blocked-by-lxd',
-  'self-healing-version',
-  'heartbeat-stale',
-  'quorum-lost',
-  'daemon-down',
-  'socket-missing',
-  'probe-incomplete',
-]);
-
+/** Alone it keeps no member from serving. */
 export function isSideRemark(kind: FindingKind): boolean {
-  return SIDE_REMARKS.has(kind);
+  return traitsOf(kind).role === 'remark';
 }
 
 export function sightOf({ findings, members }: Diagnosis, at: number): Sight {
   const down = new Set(members.filter(isDown).map(({ member }) => member));
-  const serious = findings.filter(({ kind, severity }) => severity !== 'info' && !NEVER_SAID.has(kind));
+  const serious = findings.filter(({ kind, severity }) => severity !== 'info' && traitsOf(kind).watch !== 'never');
   const isOut = (finding: Finding): boolean =>
     finding.severity === 'critical' ||
-    (!SIDE_REMARKS.has(finding.kind) && finding.members.some((member) => down.has(member)));
-  const told = findings.filter(({ kind, severity }) => severity === 'info' && SAID_THOUGH_INFO.has(kind));
+    (!isSideRemark(finding.kind) && finding.members.some((member) => down.has(member)));
+  const told = findings.filter(({ kind, severity }) => severity === 'info' && traitsOf(kind).watch === 'always');
   const out = serious.filter(isOut);
   return {
     at,
@@ -96,9 +59,10 @@ export function sightOf({ findings, members }: Diagnosis, at: number): Sight {
 }
 
 /** Without the members for what is about the cluster's set-up: said once, not again for each member that joins it. */
-function troubleOf({ kind, severity, members, title }: Finding): Trouble {
+function troubleOf(finding: Finding): Trouble {
+  const { kind, severity, members } = finding;
   const key = kind === 'auto-refresh-not-held' ? kind : `${kind}@${members.join(',')}`;
-  return { key, kind, severity, members, title };
+  return { key, kind, severity, members, finding };
 }
 
 function isDown({ phase }: MemberAssessment): boolean {
@@ -116,7 +80,7 @@ function rollingOf(
   );
   const ahead = findings.some(({ kind }) => kind === 'upgrade-waiting');
   if (!ahead && busy.size === 0) return null;
-  if (!out.every(({ kind }) => ON_THE_WAY.has(kind))) return null;
+  if (!out.every(({ kind }) => traitsOf(kind).rolling === true)) return null;
   // One that snapd is changing may be stopped for a moment.
   const worse = members.filter(
     (each) =>

@@ -1,6 +1,6 @@
 /** Answers of the daemon's API: readiness, `/1.0`, the cluster's members. Each with its envelope (curl) or bare (`lxc query`). */
-import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/observation.ts';
-import { err, ok } from '../../domain/result.ts';
+import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/facts/observation.ts';
+import { err, ok } from '../../domain/base/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
 import { isRecord, parseJson } from './tables.ts';
@@ -58,7 +58,10 @@ function entryOf(value: unknown): ClusterListEntry | null {
   const name = stringIn(value, 'server_name');
   const status = stringIn(value, 'status');
   if (name === null || status === null) return null;
-  return { name, url: stringIn(value, 'url'), status, message: stringIn(value, 'message') ?? '' };
+  const roles = isRecord(value) ? value['roles'] : undefined;
+  const leads = Array.isArray(roles) && roles.includes('database-leader');
+  const message = stringIn(value, 'message') ?? '';
+  return { name, url: stringIn(value, 'url'), status, message, ...(leads ? { isLeader: true } : {}) };
 }
 
 export function parseClusterList(parts: Parts): Parsed<readonly ClusterListEntry[]> {

@@ -2,8 +2,8 @@
  * What the script read out of lxd binaries. Owns putting the names together again: the bytes come in the file's order, each
  * once, with the places they came from. A name that does not look like one makes the whole list unknown.
  */
-import type { BinaryFacts, FailedPart } from '../../domain/observation.ts';
-import type { ReleaseTable } from '../../domain/release.ts';
+import type { BinaryFacts, FailedPart } from '../../domain/facts/observation.ts';
+import type { ReleaseTable } from '../../domain/facts/release.ts';
 import { clipText, decodeLatin1, decodeText, parseCount, splitLines } from './bytes.ts';
 import { failedPart, textOf, type Part, type Parts } from './part.ts';
 
@@ -46,7 +46,7 @@ function parseSpots(words: readonly string[]): readonly Spot[] | null {
 }
 
 /** Names by place. Overlapping places share their bytes. */
-function namesOf(spots: readonly Spot[], bytes: string): readonly string[] | null {
+function namesAt(spots: readonly Spot[], bytes: string): readonly string[] | null {
   const sorted = [...spots].sort((a, b) => a.at - b.at);
   const places = new Map<number, number>();
   let end = 0;
@@ -94,7 +94,7 @@ function parseMeasurement(
   if (count === null) return { key, result: lines.get('error')?.join(' ') ?? 'not measured' };
   const spots = parseSpots(lines.get('entries') ?? []);
   const bytes = tail.join('\nnames\n').replace(/\n$/, '');
-  const names = spots !== null && spots.length === count ? namesOf(spots, bytes) : null;
+  const names = spots !== null && spots.length === count ? namesAt(spots, bytes) : null;
   const versions = (lines.get('schemas') ?? []).map(parseCount).filter((version) => version !== null);
   return { key, result: { extensions: count, names, ...schemasOf(versions, count, table) } };
 }

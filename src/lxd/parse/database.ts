@@ -2,7 +2,7 @@
  * The databases of one member: from its daemon as JSON (curl) or as a drawn box (`lxd sql`), else from the copy of what lies on
  * disk. Says where each table came from and what was not to be had.
  */
-import type { ClusterSettings, FailedPart, NodesTable, RaftNode } from '../../domain/observation.ts';
+import type { ClusterSettings, FailedPart, NodesTable, RaftNode } from '../../domain/facts/observation.ts';
 import { decodeText, parseCount } from './bytes.ts';
 import { configOf, nodesOf, raftOf, settingsOf, versionOf } from './nodes.ts';
 import { failedPart, textOf, type Parts } from './part.ts';
@@ -38,7 +38,7 @@ function dumpTime(parts: Parts, name: string): number | null {
   const lines = text.value.trim().split('\n');
   const half = lines.length / 2;
   if (lines.slice(0, half).join('\n') !== lines.slice(half).join('\n')) return null;
-  const times = lines.slice(0, half).map((line) => parseCount(/ (\d{1,12})[.,]\d+$/.exec(line)?.[1]));
+  const times = lines.slice(0, half).map((line) => parseCount(/ (\d{1,12})(?:[.,]\d+)?$/.exec(line)?.[1]));
   return times.includes(null) || times.length === 0 ? null : Math.max(...times.map((time) => (time ?? 0) * 1000));
 }
 

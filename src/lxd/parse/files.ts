@@ -1,6 +1,6 @@
 /** What lies on the member's disk: left-over files, the state file, sizes. */
-import type { DiskFacts, Leftovers } from '../../domain/observation.ts';
-import { err, ok } from '../../domain/result.ts';
+import type { DiskFacts, Leftovers } from '../../domain/facts/observation.ts';
+import { err, ok } from '../../domain/base/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
 import { parseMarker, type MarkerLine } from './marker.ts';

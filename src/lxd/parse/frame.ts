@@ -2,7 +2,7 @@
  * The framing of a probe's answer. Owns the split into parts by announced length; knows nothing of their content. What stands
  * before the first line (a greeting of the login shell) is skipped, what lacks its last line is truncated.
  */
-import { err, ok, type Result } from '../../domain/result.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
 import { clipText, decodeLatin1, decodeText, parseCount } from './bytes.ts';
 import type { Part, Parts } from './part.ts';
 
@@ -45,7 +45,7 @@ function nanosToMs(text: string | undefined): number | null {
 }
 
 function secondsApart(from: string | undefined, to: string | undefined): number | null {
-  const pattern = /^\d{1,12}[.,]\d{1,9}$/;
+  const pattern = /^\d{1,12}(?:[.,]\d{1,9})?$/;
   if (from === undefined || to === undefined || !pattern.test(from) || !pattern.test(to)) return null;
   const ms = Math.round((Number(to.replace(',', '.')) - Number(from.replace(',', '.'))) * 1000);
   return ms >= 0 ? ms : null;

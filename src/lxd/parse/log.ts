@@ -2,8 +2,9 @@
  * Lines of lxd.log and of the journal that mean something. Owns taking a line apart into its own time and its text, and matching;
  * what each pattern means is data. Keeps the newest lines of each pattern: a crash loop writes the same three thousands of times.
  */
-import type { LogFact } from '../../domain/observation.ts';
+import type { LogFact } from '../../domain/facts/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
+import { saidIn, tellsOfTrouble } from './said.ts';
 import { parseTime } from './times.ts';
 
 export interface PatternValue {
@@ -34,16 +35,28 @@ function timeOf(line: string, source: LogFact['source']): number | null {
   return null;
 }
 
-function factsOfLine(line: string, source: LogFact['source'], patterns: readonly PatternValue[]): readonly LogFact[] {
+/** Lines that no pattern knows: one that tells of trouble, and the very last one, which says how far a start has come. */
+const UNKNOWN_TROUBLE = { id: 'trouble', severity: 'trouble' };
+const LAST_LINE = { id: 'last_line', severity: 'info' };
+
+function factsOfLine(
+  line: string,
+  source: LogFact['source'],
+  patterns: readonly PatternValue[],
+  isLast: boolean,
+): readonly LogFact[] {
   const text = line.slice(0, LINE_LIMIT);
-  return patterns.flatMap((entry) => {
-    const match = entry.pattern.exec(text);
+  const about = { at: timeOf(text, source), text: clipText(text), said: saidIn(text), source };
+  const facts = patterns.flatMap(({ id, severity, pattern }) => {
+    const match = pattern.exec(text);
     if (match === null) return [];
-    const captures = match.slice(1).map((capture) => clipText(capture ?? ''));
-    return [
-      { pattern: entry.id, severity: entry.severity, at: timeOf(text, source), text: clipText(text), captures, source },
-    ];
+    return [{ pattern: id, severity, ...about, captures: match.slice(1).map((capture) => clipText(capture ?? '')) }];
   });
+  const others = [
+    ...(facts.length === 0 && tellsOfTrouble(text, source) ? [UNKNOWN_TROUBLE] : []),
+    ...(isLast && source === 'lxd.log' ? [LAST_LINE] : []),
+  ];
+  return [...facts, ...others.map(({ id, severity }) => ({ pattern: id, severity, ...about, captures: [] }))];
 }
 
 /** Facts of one source, oldest first: the last lines, and of each pattern the newest. */
@@ -54,8 +67,8 @@ export function parseLog(
 ): readonly LogFact[] {
   const seen = new Map<string, number>();
   const kept: LogFact[] = [];
-  for (const line of splitLines(text).slice(-MOST_LINES).reverse()) {
-    for (const fact of factsOfLine(line, source, patterns)) {
+  for (const [back, line] of splitLines(text).slice(-MOST_LINES).toReversed().entries()) {
+    for (const fact of factsOfLine(line, source, patterns, back === 0)) {
       const count = seen.get(fact.pattern) ?? 0;
       seen.set(fact.pattern, count + 1);
       if (count < NEWEST_PER_PATTERN) kept.push(fact);

@@ -1,6 +1,6 @@
 /** The line of a marker, with the member's own second beside it: a deadline is judged by the clock that wrote it. */
-import { RUN_ID_PATTERN } from '../../domain/ids.ts';
-import type { MarkerFacts } from '../../domain/observation.ts';
+import { RUN_ID_PATTERN } from '../../domain/base/ids.ts';
+import type { MarkerFacts } from '../../domain/facts/observation.ts';
 
 export type MarkerLine =
   | {

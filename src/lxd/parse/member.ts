@@ -2,8 +2,8 @@
  * A probe's answer as the facts of one member. Owns which part fills which fact, and what to make of two parts that speak of the
  * same thing; every form is parsed elsewhere. Never throws: what could not be read is null, with a failed part that says why.
  */
-import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation.ts';
-import type { ReleaseTable } from '../../domain/release.ts';
+import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/facts/observation.ts';
+import type { ReleaseTable } from '../../domain/facts/release.ts';
 import { parseApi, parseClusterList, parseReady } from './api.ts';
 import { parseBinaries, parseHost, type BinariesFacts, type MeasuredBinary } from './binary.ts';
 import { parseAutostart } from './autostart.ts';
@@ -15,7 +15,8 @@ import { markerOf } from './marker.ts';
 import { mergeLogs, parseLog, type PatternValue } from './log.ts';
 import type { Parsed, Parts } from './part.ts';
 import { parseProcesses, type ProcessTable } from './processes.ts';
-import { parseSnapChanges, parseSnapList } from './snap.ts';
+import { parseSnapChanges, parseSnapList, withHolds } from './snap.ts';
+import { parseStaged } from './staged.ts';
 import { parseUnit } from './unit.ts';
 
 export interface ParseContext {
@@ -77,10 +78,12 @@ function processOf(binaries: BinariesFacts, table: ProcessTable | null): Process
   return orphan === undefined ? null : { pid: orphan, exe: null, extensions: null };
 }
 
+/** In a crash loop the one that the pid file names may be gone by the time at which processes are read, and a newer one be there. */
 function lxcfsOf(files: FileFacts | null, table: ProcessTable | null): number | null {
   const listed = files?.lxcfsPidFile ?? null;
   if (table === null) return null;
-  return listed !== null ? (table.lxcfs.find((pid) => pid === listed) ?? null) : (table.lxcfs[0] ?? null);
+  if (listed === null) return table.lxcfs[0] ?? null;
+  return table.lxcfs.find((pid) => pid === listed) ?? table.ownLxcfs.at(-1) ?? null;
 }
 
 function logOf(parts: Parts, patterns: readonly PatternValue[]): MemberFacts['log'] {
@@ -96,7 +99,8 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
   const { parts } = frame;
   const { failed, take } = createIntake();
   const snapList = parseSnapList(parts);
-  const snap = snapList.ok ? snapList.value : null;
+  const listed = snapList.ok ? snapList.value : null;
+  const snap = listed === null ? null : withHolds(listed, parts, context.receivedAt);
   const files = take(parseFiles(parts));
   const install = installOf(parts, snapList.ok ? snap !== null : null, files);
   if (!snapList.ok && install === 'snap') failed.push(snapList.error);
@@ -118,6 +122,7 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
     unit: installed ? take(parseUnit(parts)) : null,
     stateFile: files?.stateFile ?? null,
     binaries: binaries.binaries,
+    staged: parts.has('staged') ? take(parseStaged(parts)) : null,
     process: processOf(binaries, table),
     ready,
     api,

@@ -1,6 +1,6 @@
 /** One part of a probe's answer, and why it gives no fact. */
-import type { FailedPart } from '../../domain/observation.ts';
-import { err, ok, type Result } from '../../domain/result.ts';
+import type { FailedPart } from '../../domain/facts/observation.ts';
+import { err, ok, type Result } from '../../domain/base/result.ts';
 import { clipText, decodeText } from './bytes.ts';
 
 export interface Part {
@@ -20,9 +20,9 @@ export function unparsable(part: string, text: string): { readonly ok: false; re
   return err(failedPart(part, 'unparsable', text));
 }
 
-/** Exit codes of `timeout` (124, 137) and of a shell without the command (126, 127). */
+/** Exit codes of `timeout` (124, 137; up to uutils 0.7 also 125) and of a shell without the command (126, 127). */
 function reasonOf(code: number): FailedPart['reason'] {
-  if (code === 124 || code === 137) return 'timed-out';
+  if (code === 124 || code === 125 || code === 137) return 'timed-out';
   return code === 126 || code === 127 ? 'command-missing' : 'failed';
 }
 

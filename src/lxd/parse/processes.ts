@@ -1,12 +1,18 @@
-/** The process table's matches: `PID/cmdline:ARGUMENT` and `PID/environ:NAME=VALUE`, each ended by NUL. */
-import type { InstanceFacts } from '../../domain/observation.ts';
-import { ok } from '../../domain/result.ts';
+/**
+ * The process table's matches: `PID/cmdline:ARGUMENT` and `PID/environ:NAME=VALUE`, each ended by NUL; and of those processes the
+ * kernel's `stat`, whose start times tell which LXCFS a container has: the newest that there was when it started.
+ */
+import type { RunningInstance } from '../../domain/facts/instance.ts';
+import type { InstanceFacts } from '../../domain/facts/observation.ts';
+import { ok } from '../../domain/base/result.ts';
 import { decodeLatin1, parseCount } from './bytes.ts';
 import { textOf, type Parsed, type Parts } from './part.ts';
 
 export interface ProcessTable {
   readonly instances: InstanceFacts;
   readonly lxcfs: readonly number[];
+  /** Those of LXD: the host may run one of its own beside them. */
+  readonly ownLxcfs: readonly number[];
   /** Processes whose arguments are those of LXD's daemon. */
   readonly daemons: readonly number[];
   readonly extensionBump: number | null;
@@ -33,14 +39,41 @@ function pidsOf(matches: readonly Match[], pattern: RegExp): readonly number[] {
   return [...new Set(matches.filter(({ text }) => pattern.test(text)).map(({ pid }) => pid))];
 }
 
-/** A virtual machine shows in several arguments, so one name per pid. */
-function instancesOf(matches: readonly Match[]): InstanceFacts {
-  const running = new Map<number, string>();
+/** A virtual machine shows in several arguments, so one name per pid. It needs no LXCFS. */
+function instancesOf(matches: readonly Match[], lxcfs: readonly number[], started: Started): InstanceFacts {
+  const running = new Map<number, RunningInstance>();
   for (const { pid, text } of matches) {
-    const name = MONITOR.exec(text)?.[1] ?? QEMU.exec(text)?.[1];
-    if (name !== undefined && !running.has(pid)) running.set(pid, name);
+    const container = MONITOR.exec(text)?.[1];
+    const name = container ?? QEMU.exec(text)?.[1];
+    if (name === undefined || running.has(pid)) continue;
+    running.set(pid, { pid, name, ...(container === undefined ? {} : lxcfsOf(pid, lxcfs, started)) });
   }
-  return { running: [...running].map(([pid, name]) => ({ pid, name })) };
+  return { running: [...running.values()] };
+}
+
+/** By pid, in the kernel's ticks since it booted. */
+type Started = ReadonlyMap<number, number>;
+
+/** Nothing where a start time is missing: it could be the one that counts. */
+function lxcfsOf(container: number, lxcfs: readonly number[], started: Started): Pick<RunningInstance, 'lxcfs'> {
+  const at = started.get(container);
+  if (at === undefined || lxcfs.some((pid) => !started.has(pid))) return {};
+  const before = lxcfs.filter((pid) => (started.get(pid) ?? 0) <= at);
+  const [newest = null] = before.toSorted((a, b) => (started.get(b) ?? 0) - (started.get(a) ?? 0));
+  return { lxcfs: newest };
+}
+
+/** proc_pid_stat(5): the start time is the 20th field after the name, which may hold anything. */
+function startedOf(parts: Parts): Started {
+  const text = textOf(parts, 'started', [0, 1]);
+  const lines = text.ok ? text.value.split('\n') : [];
+  return new Map(
+    lines.flatMap((line): readonly (readonly [number, number])[] => {
+      const pid = parseCount(/^(\d+) \(/.exec(line)?.[1]);
+      const at = parseCount(line.slice(line.lastIndexOf(')') + 2).split(' ')[19]);
+      return pid === null || at === null ? [] : [[pid, at]];
+    }),
+  );
 }
 
 export function parseProcesses(parts: Parts): Parsed<ProcessTable> {
@@ -54,10 +87,13 @@ export function parseProcesses(parts: Parts): Parsed<ProcessTable> {
     .filter((match) => match !== null);
   const words = matches.filter(({ from }) => from === 'cmdline');
   const withLog = new Set(pidsOf(words, /\/common\/lxd\/logs\/lxd\.log$/));
+  const lxcfs = pidsOf(words, /^(?:[^ ]*\/)?lxcfs( |$)/);
+  const ownLxcfs = pidsOf(words, /\/common\/var\/lib\/lxcfs( |$)/);
   const bump = matches.find(({ from, text: value }) => from === 'environ' && BUMP.test(value));
   return ok({
-    instances: instancesOf(words),
-    lxcfs: pidsOf(words, /^(?:[^ ]*\/)?lxcfs( |$)/),
+    instances: instancesOf(words, ownLxcfs, startedOf(parts)),
+    lxcfs,
+    ownLxcfs,
     daemons: pidsOf(words, /^--logfile(=|$)/).filter((pid) => withLog.has(pid)),
     extensionBump: bump === undefined ? null : Number(BUMP.exec(bump.text)?.[1]),
   });

@@ -1,8 +1,10 @@
-/** `snap list lxd` and `snap changes lxd`, as snapd 2.3x to 2.7x print them. */
-import type { SnapChange, SnapFacts } from '../../domain/observation.ts';
-import { err, ok } from '../../domain/result.ts';
+/** `snap list lxd` and `snap changes lxd`, as snapd 2.3x to 2.7x print them, and what its API adds. */
+import { UNREAD_VERSION, type SnapChange, type SnapFacts } from '../../domain/facts/observation.ts';
+import { err, ok } from '../../domain/base/result.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
+import { parseChangesAnswer, parseSnapAnswer } from './snapd.ts';
+import { parseTime } from './times.ts';
 
 const VERSION = /^[A-Za-z0-9][A-Za-z0-9.+~_-]{0,63}$/;
 const REVISION = /^x?\d{1,9}$/;
@@ -24,8 +26,10 @@ export function parseSnapList(parts: Parts): Parsed<SnapFacts | null> {
     .map((line) => line.trim().split(/\s+/))
     .find((words) => words[0] === 'lxd' && words.length >= 4);
   const [, version = '', revision = '', tracking = '-'] = row ?? [];
-  if (row === undefined || !isVersion(version) || !isRevision(revision)) return unparsable('snap', text.value);
-  const notes = (row.length >= 6 ? (row.at(-1) ?? '') : '').split(',');
+  const notes = (row !== undefined && row.length >= 6 ? (row.at(-1) ?? '') : '').split(',');
+  // The version stands in the snap itself: of one that is not mounted, snapd knows none.
+  const isUnread = version === UNREAD_VERSION && notes.includes('broken');
+  if (!(isVersion(version) || isUnread) || !isRevision(revision)) return unparsable('snap', text.value);
   return ok({
     version,
     revision,
@@ -34,7 +38,32 @@ export function parseSnapList(parts: Parts): Parsed<SnapFacts | null> {
     inCohort: notes.includes('in-cohort'),
     disabled: notes.includes('disabled'),
     broken: notes.includes('broken'),
+    ...(notes.includes('devmode') ? { devmode: true } : {}),
   });
+}
+
+/**
+ * `snap get system refresh.hold`: a hold of all snaps, which `snap list` does not show. A time, or `forever`; a setting that is not there
+ * ends with an error. Null where there is none, else its end in ms UTC.
+ */
+function holdOfAll(parts: Parts, nowMs: number): number | null {
+  const text = textOf(parts, 'hold');
+  const value = text.ok ? text.value.trim() : '';
+  const until = value === 'forever' ? Number.POSITIVE_INFINITY : (parseTime(value) ?? 0);
+  return until > nowMs ? until : null;
+}
+
+/** With the hold of all snaps and what snapd's API says beside the list; the later end counts. */
+export function withHolds(snap: SnapFacts, parts: Parts, nowMs: number): SnapFacts {
+  const [all, answer] = [holdOfAll(parts, nowMs), parseSnapAnswer(parts)];
+  const own = snap.held ? (answer?.heldUntil ?? Number.POSITIVE_INFINITY) : null;
+  const until = Math.max(all ?? 0, own ?? 0);
+  return {
+    ...snap,
+    held: snap.held || all !== null,
+    ...(until > 0 && Number.isFinite(until) ? { heldUntil: until } : {}),
+    ...(answer?.brokenWhy == null ? {} : { brokenWhy: answer.brokenWhy }),
+  };
 }
 
 /** Columns stand two spaces apart, since times may be words (`today at 10:14 UTC`); narrower tables are split at each space. */
@@ -53,6 +82,8 @@ function changeOf(line: string): SnapChange | null {
 }
 
 export function parseSnapChanges(parts: Parts): Parsed<readonly SnapChange[]> {
+  const answered = parseChangesAnswer(parts);
+  if (answered !== null) return ok(answered);
   const text = textOf(parts, 'changes');
   if (!text.ok) return /no changes (?:found|of)|no matching snaps/i.test(text.error.text) ? ok([]) : err(text.error);
   const rows = splitLines(text.value).filter((line) => !/^ID\s+Status\b/.test(line.trim()));

@@ -1,6 +1,9 @@
-/** `systemctl show` of the daemon's unit, in two samples. */
-import type { UnitFacts } from '../../domain/observation.ts';
-import { ok } from '../../domain/result.ts';
+/**
+ * `systemctl show` of the daemon's unit and of its socket, in two samples. A service of a snap with sockets has no install section and
+ * reads `static`, on or off: `snap stop --disable` disables the socket.
+ */
+import type { UnitFacts } from '../../domain/facts/observation.ts';
+import { ok } from '../../domain/base/result.ts';
 import { clipText, parseCount, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
 
@@ -20,17 +23,18 @@ function orNull(text: string | undefined): string | null {
 export function parseUnit(parts: Parts): Parsed<UnitFacts | null> {
   const text = textOf(parts, 'unit');
   if (!text.ok) return text;
-  const first = properties(text.value);
+  const [service = '', socket = ''] = text.value.split(/\r?\n\s*\n/);
+  const first = properties(service);
   const activeState = first.get('ActiveState');
   if (activeState === undefined || !/^[a-z-]{1,20}$/.test(activeState)) return unparsable('unit', text.value);
   if (first.get('LoadState') === 'not-found') return ok(null);
   const later = textOf(parts, 'unit-later');
-  const second = later.ok ? properties(later.value) : new Map<string, string>();
+  const second = later.ok ? properties(later.value.split(/\r?\n\s*\n/)[0] ?? '') : new Map<string, string>();
   const pid = parseCount(first.get('MainPID'));
   return ok({
     activeState,
     subState: clipText(first.get('SubState') ?? ''),
-    unitFileState: orNull(first.get('UnitFileState')),
+    unitFileState: orNull(properties(socket).get('UnitFileState')) ?? orNull(first.get('UnitFileState')),
     result: orNull(first.get('Result')),
     mainPid: pid === 0 ? null : pid,
     restarts: parseCount(first.get('NRestarts')),

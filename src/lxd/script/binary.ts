@@ -18,29 +18,30 @@ numbers() { timeout 2 od -An -v -tu8 "--endian=$order" -w16 -j "$2" -N "$3" "$1"
 `;
 
 /**
- * `seek FILE HEX…`: offsets of a byte string. grep splits at newline bytes, so with one inside, what follows the last one is
- * looked for at a line's start and the whole is read again to be sure.
+ * `seek FILE HEX…`: offsets of a byte string. grep splits at newline bytes, so where the string has one, newline changes places with
+ * a byte that the string does not have, in both.
  */
 const SEEK = `seek() {
-  file=$1 tail= all= ahead=0 seen=0
+  file=$1 pattern= other=
   shift
+  case " $* " in
+    *' 0a '*) for other in 1 2 3 4 5 6 7; do case " $* " in *" 0$other "*) ;; *) break ;; esac; done ;;
+  esac
   for byte in "$@"; do
-    all="$all $byte" seen=$((seen + 1))
-    if [ "$byte" = 0a ]; then tail= ahead=$seen; else tail="$tail\\\\x$byte"; fi
+    [ "$byte" = 0a ] && byte=0$other
+    pattern="$pattern\\\\x$byte"
   done
-  [ -n "$tail" ] || return 0
-  [ "$ahead" = 0 ] || tail="^$tail"
-  timeout -k 1 5 grep -obUaP "$tail" "$file" | while IFS=: read -r at _; do
-    case $at in ''|*[!0-9]*) continue ;; esac
-    at=$((at - ahead))
-    if [ "$ahead" = 0 ] || [ "$(timeout 2 od -An -v -tx1 -w64 -j "$at" -N "$seen" "$file")" = "$all" ]; then echo "$at"; fi
+  if [ -z "$other" ]; then timeout -k 1 5 grep -obUaP "$pattern" "$file"
+  else timeout -k 1 5 tr "\\\\n\\\\00$other" "\\\\00$other\\\\n" <"$file" | timeout -k 1 5 grep -obUaP "$pattern"
+  fi | while IFS=: read -r at _; do
+    case $at in ''|*[!0-9]*) ;; *) echo "$at" ;; esac
   done
 }
 `;
 
 /**
- * ELF64 and not position independent: there the pointers stand in relocations. Leaves `order` and `segments`, a list of
- * `address,offset,size` of what is loaded. `address OFFSET` goes from a place in the file to its place in memory.
+ * ELF64, at a fixed address or position independent: linkers write the pointers of a Go binary in their place in both, and where one
+ * leaves them to the relocations alone no list is found. Leaves `order` and `segments`, a list of `address,offset,size` of what is loaded. `address OFFSET` goes from a place in the file to its place in memory.
  */
 const HEADER = `header() {
   file=$1 why=not-elf
@@ -53,7 +54,7 @@ const HEADER = `header() {
   [ $# = 32 ] || return 1
   shift 8
   why="elf-type-$1"
-  [ "$1" = 2 ] || return 1
+  [ "$1" = 2 ] || [ "$1" = 3 ] || return 1
   shift 19
   why=program-headers count=$2
   [ "$1" = 56 ] && [ "$count" -le 64 ] || return 1
@@ -101,7 +102,10 @@ const LIST = `list() {
 }
 `;
 
-/** Where each name stands, then the bytes of all of them in the file's order, each once: 7 kB out of half a megabyte. */
+/**
+ * Where each name stands, then the bytes of all of them in the file's order, each once: 7 kB out of half a megabyte. No reader ends before
+ * its writer: some versions of uutils' `tail` crash where theirs does, and the host reports that to its administrator.
+ */
 const NAMES = `names() {
   file=$1 out=$2 low= high=0 cut= spots= base=0 end=0 shift0=0 why=entries
   numbers "$file" "$array" $((count * 16)) >"$out.entries"
@@ -130,7 +134,7 @@ const NAMES = `names() {
   done
   echo "entries$spots" >>"$out"
   echo names >>"$out"
-  timeout 3 tail -c "+$((low + 1))" "$file" | head -c $((high - low)) | tr '\\n\\000' '  ' | cut -b "\${cut#,}" >>"$out"
+  timeout 3 head -c "$high" "$file" | tail -c $((high - low)) | tr '\\n\\000' '  ' | cut -b "\${cut#,}" >>"$out"
 }
 `;
 
@@ -147,7 +151,7 @@ const MEASURE = `measure() {
 `;
 
 /**
- * Every kept revision, the current one first, and the running daemon's own binary where it is another file. A key that Lockstep
+ * Every kept revision, the current one first, a staged one, and the running daemon's own binary where it is another file. A key that Lockstep
  * already knows (revision, size, time and inode are as before) is listed and not read again.
  */
 const BINARIES = `binaries() {
@@ -165,6 +169,7 @@ const BINARIES = `binaries() {
     done
     [ $# -ge 8 ] && break
   done
+  if next_binary; then case " $* " in *"/$next/"*) ;; *) set -- "$@" "$file" ;; esac; fi
   [ -e "$P/$pid/exe" ] && set -- "$@" "$P/$pid/exe"
   {
     echo "current $current"
@@ -177,6 +182,7 @@ const BINARIES = `binaries() {
       "$P"/*)
         case $keys in *" $size:$time:$inode:$device="*) same=\${keys#*" $size:$time:$inode:$device="}; echo "running \${same%% *}" >>"$T/binaries"; continue ;; esac
         rev=running ;;
+      "$G"/*) rev=$next ;;
       *) rev=\${f#"$S/"}; rev=\${rev%%/*} ;;
     esac
     key="$rev:$size:$time:$inode"

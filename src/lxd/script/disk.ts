@@ -3,6 +3,9 @@
  * stops; the data may be in the second alone, and opening them in place would check them in and delete it. So both are copied
  * and the copy is opened. A failing start cuts the dump to nothing before it writes it anew: an empty one is looked at again for a
  * second at most. `.sync` is never asked for: without a leader it truncates both.
+ *
+ * Most hosts have no sqlite3, but the snap brings its own. Outside of the snap's mounts it finds its libraries only through the loader
+ * of the base that the snap is built on.
  */
 import { AUTOSTART_SQL } from './autostart.ts';
 import { ADDRESS_SQL, NODES_SQL, RAFT_SQL, SCHEMA_SQL, SETTINGS_SQL } from './daemon.ts';
@@ -26,7 +29,30 @@ const LOCAL_SECTIONS = outputs([
   ['disk-address', ADDRESS_SQL],
 ]);
 
-export const DISK_SCRIPT = `disk() {
+/**
+ * `find_sqlite` leaves the `loader` of the snap's own sqlite3 and its `libraries`; fails where there is none. The function `sqlite3`
+ * tells `command -v` that the member has one.
+ */
+const SQLITE = `find_sqlite() {
+  [ -x "$S/current/bin/sqlite3" ] && [ -r "$S/current/meta/snap.yaml" ] || return 1
+  base=
+  while read -r key value _; do [ "$key" = base: ] && base=$value; done <"$S/current/meta/snap.yaml"
+  for loader in "$R/snap/$base/current/usr/lib"/*-linux-gnu*/ld-linux*.so.* "$R/snap/$base/current/usr/lib"/*-linux-gnu*/ld64.so.*; do
+    [ -x "$loader" ] || continue
+    place=\${loader%/*}
+    libraries="$S/current/lib:$S/current/lib/\${place##*/}:$place"
+    return 0
+  done
+  return 1
+}
+query() { timeout -k 1 4 sqlite3 "$@"; }
+if ! command -v sqlite3 >/dev/null && find_sqlite; then
+  query() { timeout -k 1 4 "$loader" --library-path "$libraries" "$S/current/bin/sqlite3" "$@"; }
+  sqlite3() { query "$@"; }
+fi
+`;
+
+export const DISK_SCRIPT = `${SQLITE}disk() {
   if ! command -v sqlite3 >/dev/null; then echo 127 >"$T/disk.rc"; return 0; fi
   mkdir "$T/copy"
   global_dump &
@@ -56,7 +82,7 @@ dump() {
   timeout -k 1 4 cp -- $files "$T/copy/" 2>"$T/stat-$base.err" || { echo 1 >"$T/stat-$base.rc"; return 0; }
   stat -c '%n %s %.Y' $files >>"$T/stat-$base" 2>/dev/null
   echo 0 >"$T/stat-$base.rc"
-  timeout -k 1 4 sqlite3 -batch -init /dev/null "$T/copy/$base" >/dev/null 2>"$T/sqlite-$base.err"
+  query -batch -init /dev/null "$T/copy/$base" >/dev/null 2>"$T/sqlite-$base.err"
   echo $? >"$T/sqlite-$base.rc"
   : >"$T/sqlite-$base"
 }

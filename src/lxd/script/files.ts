@@ -9,6 +9,21 @@ import { MEMBER_COMMANDS } from '../member-commands.ts';
  * (a test holds them together).
  */
 export const LOG_FILTER = [
+  'level=(error|fatal|panic)',
+  'lvl=(eror|crit)',
+  'LXD is starting',
+  'msg="Initializing ',
+  'update [0-9]+: ',
+  'Required tool',
+  ': bind: ',
+  'Assertion .* failed',
+  'cannot change profile',
+  'base snap',
+  'already running',
+  'OOM killer',
+  'Illegal instruction',
+  'Failed at step',
+  'no space left',
   'is behind',
   'cluster not started yet',
   'inconsistent versions',
@@ -46,6 +61,7 @@ const PROCESSES = [
   '^\\[lxc monitor\\] .{0,300}',
   '/common/lxd/(logs|run)/[^/]{1,200}/qemu\\.pid$',
   '^([^ ]{0,200}/)?lxcfs( |$)',
+  '/common/var/lib/lxcfs( |$)',
   '^--logfile(=|$)',
   '/common/lxd/logs/lxd\\.log$',
   '^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=.{0,20}',
@@ -88,11 +104,22 @@ files() {
   if [ -e "$S/current" ]; then run stop-script 2 grep -c crashed "$S/current/commands/daemon.stop"; fi
   wait
 }
+started() {
+  [ -s "$T/processes" ] || return 0
+  stats=
+  while IFS=/ read -r pid _; do
+    case $pid in ''|*[!0-9]*) ;; *) stats="$stats $pid/stat" ;; esac
+  done <<FOUND
+$(tr '\\000' '\\n' <"$T/processes")
+FOUND
+  [ -z "$stats" ] || (cd "$P" && run started 3 cat $stats)
+}
 processes() {
   pid=; [ -r "$C/lxd.pid" ] && { read -r pid <"$C/lxd.pid" || :; }
   case $pid in ''|*[!0-9]*) pid=0 ;; esac
   own_processes
-  (cd "$P" 2>/dev/null && run processes 3 grep -aosHzE '${PROCESSES}' $own "$pid/environ")
+  (cd "$P" 2>/dev/null && run processes 10 grep -aosHzE '${PROCESSES}' $own "$pid/environ")
+  started
 }
 logs() {
   { timeout -k 1 3 tail -c 262144 "$L/logs/lxd.log" 2>"$T/log.err" </dev/null; echo $? >"$T/log.rc"; } |

@@ -18,3 +18,5 @@ P="$R/proc"
 
 /** The unit of LXD's daemon. */
 export const UNIT = 'snap.lxd.daemon.service';
+/** By which it is started. */
+export const SOCKET_UNIT = 'snap.lxd.daemon.unix.socket';

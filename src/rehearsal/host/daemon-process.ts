@@ -10,8 +10,10 @@ import { join } from 'node:path';
 import type { DaemonSignal, MemberState } from '../model/types.ts';
 import type { Processes } from '../model/world.ts';
 import { DAEMON_CMDLINE } from '../processes.ts';
+import { shellQuote } from '../../lxd/shell.ts';
 import { binaryPath } from './disk.ts';
 import type { Layout } from './layout.ts';
+import { startText } from './run-text.ts';
 
 /** A signal is told on standard output; a line on standard input is the exit code; end of file means that the rehearsal died. */
 const WAITER = `trap 'echo TERM; hit=1' TERM
@@ -22,6 +24,9 @@ while :; do
   read -r x || [ -n "$hit" ] || exit 9
   [ -z "$x" ] || exit "$x"
 done`;
+
+/** Each call of a snap's app has a scope of its own, by which snapd tells that it runs. */
+const SESSION_SCOPE = '/user.slice/user-1000.slice/user@1000.service/app.slice/snap.lxd.lxc';
 
 export interface ProcessEvents {
   readonly onSignal: (member: string, pid: number, signal: DaemonSignal) => void;
@@ -43,7 +48,12 @@ export function makeProcesses(layout: Layout, events: ProcessEvents): RealProces
     mkdirSync(entry, { recursive: true });
     writeFileSync(join(entry, 'cmdline'), cmdline.map((word) => `${word}\0`).join(''));
     writeFileSync(join(entry, 'environ'), `LXD_DIR=/var/snap/lxd/common/lxd\0`);
-    writeFileSync(join(entry, 'comm'), `${cmdline[0]?.startsWith('lxcfs') === true ? 'lxcfs' : 'lxd'}\n`);
+    const [program = ''] = cmdline;
+    const comm = ['lxc', 'lxcfs'].includes(program) ? program : 'lxd';
+    writeFileSync(join(entry, 'comm'), `${comm}\n`);
+    // What counts in it is the start time: records are numbered in the order in which they start.
+    writeFileSync(join(entry, 'stat'), `${String(pid)} (${comm}) S 1${' 0'.repeat(17)} ${String(pid)} 0\n`);
+    if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
     return entry;
   }
   const forget = (member: MemberState, pid: number): void =>
@@ -78,6 +88,13 @@ export function makeProcesses(layout: Layout, events: ProcessEvents): RealProces
     },
     addRecord: (member, pid, cmdline) => void record(member, pid, cmdline),
     removeRecord: forget,
+    run(member, argv) {
+      // Root already, and nobody reads what it says.
+      const child = startText(layout, member.name, `REHEARSAL_ROOT=1 exec ${argv.map(shellQuote).join(' ')}`);
+      child.on('error', () => undefined).stdin?.end();
+      child.stdout?.resume();
+      child.stderr?.resume();
+    },
     endAll() {
       for (const child of running.values()) child.kill('SIGKILL');
       running.clear();

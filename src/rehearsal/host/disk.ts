@@ -10,6 +10,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -35,7 +36,21 @@ function binaryFolder(release: string): 'bin' | 'sbin' {
 }
 
 export function binaryPath(build: Build): string {
-  return `snap/lxd/${build.revision}/${binaryFolder(build.release)}/lxd`;
+  return `snap/lxd/${build.revision}/${binaryName(build)}`;
+}
+
+/** Where the binary is inside the snap. */
+export function binaryName(build: Build): string {
+  return `${binaryFolder(build.release)}/lxd`;
+}
+
+export function snapName({ revision }: Pick<Build, 'revision'>): string {
+  return `lxd_${revision}.snap`;
+}
+
+/** Where snapd keeps the file of an installed revision, from the member's root on. */
+function keptSnapPath(build: Pick<Build, 'revision'>): string {
+  return `var/lib/snapd/snaps/${snapName(build)}`;
 }
 
 export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
@@ -47,7 +62,11 @@ export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
   };
   return {
     read: (path) => readText(join(root, path)),
-    write: (path, text) => writeAtomic(place(path), text),
+    write(path, text, at) {
+      const full = place(path);
+      writeAtomic(full, text);
+      if (at !== undefined) utimesSync(full, at / 1000, at / 1000);
+    },
     append: (path, text) => appendFileSync(place(path), text, { mode: 0o600 }),
     remove: (path) => rmSync(join(root, path), { force: true }),
     link(path, target) {
@@ -62,6 +81,12 @@ export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
       linkSync(join(layout.store, build.revision, 'lxd'), binary);
       const script = place(`snap/lxd/${build.revision}/commands/daemon.stop`);
       writeFileSync(script, DAEMON_STOP, { mode: 0o755 });
+      const file = place(keptSnapPath(build));
+      if (!existsSync(file)) linkSync(join(layout.store, build.revision, snapName(build)), file);
+    },
+    uninstall(build) {
+      rmSync(join(root, 'snap/lxd', build.revision), { recursive: true, force: true });
+      rmSync(join(root, keptSnapPath(build)), { force: true });
     },
   };
 }

@@ -18,6 +18,7 @@ import type { Broker } from './broker.ts';
 import { makeProcesses } from './daemon-process.ts';
 import type { Layout } from './layout.ts';
 import { adopt, makeWorld, writeFaults } from './prepare.ts';
+import { makeSnapFiles } from './snap-files.ts';
 import { openSocketFiles } from './socket-files.ts';
 
 export interface Live {
@@ -100,6 +101,7 @@ function contextOf(layout: Layout, world: World, member: MemberState): ToolConte
     root,
     extensionNames: (release) => releaseTable.extensionNames(release),
     readFile: (path) => (existsSync(path) ? readFileSync(path, 'utf8') : null),
+    snaps: makeSnapFiles(layout, world.state.builds, inside),
     writeFile(path, text) {
       if (path === '/dev/null') return true;
       if (!inside(path)) return false;

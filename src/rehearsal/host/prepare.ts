@@ -2,11 +2,11 @@
  * Makes a rehearsal's directory from a scenario: binaries, stand-ins, member trees, and the history, played in simulated time so
  * that it ends now. No process is started here; `adopt` does that, for a new history and for one that was saved.
  */
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { releaseTable } from '../../lxd/data/index.ts';
 import { buildLxdBinary } from '../binary.ts';
-import { buildsOf } from '../builds.ts';
+import { allBuilds, buildsOf } from '../builds.ts';
 import type { Series, SeriesBuilds } from '../builds.ts';
 import { advance } from '../model/advance.ts';
 import { layOut, makeClusterState } from '../model/create.ts';
@@ -16,12 +16,13 @@ import { TIMING } from '../model/timing.ts';
 import type { ClusterState, MemberState } from '../model/types.ts';
 import { COMMON } from '../model/world.ts';
 import type { MemberDisk, Processes, World } from '../model/world.ts';
-import { instanceCmdline, LXCFS_CMDLINE } from '../processes.ts';
+import { instanceCmdline, LXCFS_CMDLINE, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
 import type { Scenario } from '../scenarios.ts';
 import { boot, makeStage } from '../stage.ts';
-import { makeDisk } from './disk.ts';
+import { makeDisk, snapName } from './disk.ts';
 import { writeAtomic } from './files.ts';
 import type { Layout } from './layout.ts';
+import { SNAP_BYTES, writeSnapFile } from './snap-files.ts';
 import { ASKING, writeStandIns } from './stand-ins.ts';
 
 /** The history of a scenario is at most this long. */
@@ -32,13 +33,17 @@ export function hostOf(index: number): string {
   return `127.0.7.${String(index + 1)}`;
 }
 
+/** One that is there already stays the same file, so that whoever measured it knows it again. */
 function writeStore(layout: Layout, builds: SeriesBuilds): void {
-  for (const build of [builds.higher, builds.lower, builds.older]) {
+  for (const build of allBuilds(builds)) {
     const folder = join(layout.store, build.revision);
     mkdirSync(folder, { recursive: true });
     const names = releaseTable.extensionNames(build.release).slice(0, build.extensions);
     const { schema: globalSchema, localSchema, version } = build;
-    writeFileSync(join(folder, 'lxd'), buildLxdBinary({ names, globalSchema, localSchema, version }), { mode: 0o755 });
+    const binary = buildLxdBinary({ names, globalSchema, localSchema, version });
+    const path = join(folder, 'lxd');
+    if (!existsSync(path) || !readFileSync(path).equals(binary)) writeFileSync(path, binary, { mode: 0o755 });
+    writeSnapFile(join(folder, snapName(build)), build, SNAP_BYTES);
   }
 }
 
@@ -50,6 +55,7 @@ function makePastProcesses(): Processes {
     endDaemon: () => undefined,
     addRecord: () => undefined,
     removeRecord: () => undefined,
+    run: () => undefined,
   };
 }
 
@@ -75,16 +81,16 @@ export interface PrepareOptions {
   readonly seed: number;
 }
 
-/** A new history in a new directory tree: what was there of an earlier rehearsal goes, its keys stay. */
+/** A new history in a new directory tree: what was there of an earlier rehearsal goes, its keys and binaries stay. */
 export function prepareScenario(options: PrepareOptions): ClusterState {
   const { layout, scenario } = options;
-  for (const part of ['members', 'bin', 'store']) rmSync(join(layout.dir, part), { recursive: true, force: true });
+  for (const part of ['members', 'bin']) rmSync(join(layout.dir, part), { recursive: true, force: true });
   const builds = buildsOf(options.series, scenario.pair ?? 'plain');
   writeStore(layout, builds);
   writeStandIns(layout);
   const startMs = options.nowMs - HISTORY_MS;
   const state = makeClusterState({
-    builds: [builds.higher, builds.lower, builds.older],
+    builds: allBuilds(builds),
     revision: scenario.from === 'lower' ? builds.lower.revision : builds.higher.revision,
     tracking: builds.tracking,
     size: scenario.size ?? 3,
@@ -93,10 +99,11 @@ export function prepareScenario(options: PrepareOptions): ClusterState {
     addressOf: (index) => `${hostOf(index)}:8443`,
   });
   for (const member of state.members) layMember(layout, member);
-  const disks = new Map(state.members.map((member) => [member.name, makeMemoryDisk()]));
-  const diskOf = (member: MemberState): MemoryDisk => disks.get(member.name) ?? makeMemoryDisk();
+  const disks = new Map(state.members.map((member) => [member.name, makeMemoryDisk(() => state.now)]));
+  const diskOf = (member: MemberState): MemoryDisk => disks.get(member.name) ?? makeMemoryDisk(() => state.now);
   const world: World = { state, timing: TIMING, processes: makePastProcesses(), disk: diskOf };
   layOut(world);
+  if (builds.other !== undefined) state.channels = { [builds.other.channel]: builds.other.build.revision };
   const stage = makeStage(world, builds);
   boot(stage);
   scenario.happen(stage);
@@ -107,7 +114,15 @@ export function prepareScenario(options: PrepareOptions): ClusterState {
 
 function layMember(layout: Layout, member: MemberState): void {
   const root = layout.rootOf(member.name);
-  for (const folder of ['proc', 'snap/bin', 'dev/shm', 'tmp', `${COMMON}/lxd/database/global`]) {
+  for (const folder of [
+    'proc',
+    'snap/bin',
+    'snap/core22/current',
+    'snap/core24/current',
+    'dev/shm',
+    'tmp',
+    `${COMMON}/lxd/database/global`,
+  ]) {
     mkdirSync(join(root, folder), { recursive: true });
   }
   for (const name of ASKING) symlinkSync(join(layout.bin, name), join(root, 'snap/bin', name));
@@ -138,7 +153,12 @@ export function adopt(layout: Layout, world: World, nowMs: number): void {
     if (member.unit.stop !== null) member.unit.stop.deadline += shift;
     rmSync(join(layout.rootOf(member.name), 'proc'), { recursive: true, force: true });
     mkdirSync(join(layout.rootOf(member.name), 'proc'), { recursive: true });
-    if (member.lxcfsPid !== null) world.processes.addRecord(member, member.lxcfsPid, LXCFS_CMDLINE);
+    for (const instance of member.instances) {
+      // Saved by a version that knew of one LXCFS only.
+      if (instance.kind === 'container' && instance.lxcfs === undefined) instance.lxcfs = member.lxcfsPid;
+    }
+    for (const { pid, app } of member.host.sessions) world.processes.addRecord(member, pid, SESSION_CMDLINE[app]);
+    for (const pid of lxcfsPids(member)) world.processes.addRecord(member, pid, LXCFS_CMDLINE);
     for (const instance of member.instances) {
       if (instance.pid !== null) world.processes.addRecord(member, instance.pid, instanceCmdline(instance));
     }

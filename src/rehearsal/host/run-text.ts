@@ -7,7 +7,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { Layout } from './layout.ts';
 import { memberPath } from './stand-ins.ts';
 
-const LXD_PATH = /\/(?:var\/snap|snap\/lxd)\b/g;
+const LXD_PATH = /\/(?:var\/snap|snap\/lxd|var\/lib\/(?:snapd|lockstep))\b/g;
 /** What may stand right before such a path: a variable, and a closing quote. */
 const PREFIX = /\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*(?:[:#%?+-][^}]*)?\})"?$/;
 

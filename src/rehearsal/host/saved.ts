@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import type { Series } from '../builds.ts';
 import { hasKeys, parseJson } from '../json.ts';
+import { makeHost } from '../model/create.ts';
 import type { ClusterState } from '../model/types.ts';
 import type { Place } from './config-files.ts';
 import { readText, writeAtomic } from './files.ts';
@@ -34,7 +35,10 @@ function isInfo(value: unknown): value is RehearsalInfo {
 }
 
 export function loadSaved(layout: Layout): SavedRehearsal | null {
-  return parseJson(readText(layout.stateFile), isSaved);
+  const saved = parseJson(readText(layout.stateFile), isSaved);
+  // One that was saved by version 0.1 has members without a host around their LXD.
+  for (const member of saved?.state.members ?? []) Object.assign(member, { ...{ host: makeHost() }, ...member });
+  return saved;
 }
 
 export function save(layout: Layout, saved: SavedRehearsal): void {

@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import ssh2 from 'ssh2';
 import type { AuthContext, Connection, ServerChannel } from 'ssh2';
+import { announcedLength } from '../../lxd/envelope.ts';
 
 export interface MemberServer {
   readonly port: number;
@@ -22,8 +23,8 @@ export interface MemberServerOptions {
   readonly hostKey: string;
   /** The one client key that is let in, as `ssh-ed25519 AAAA…`. */
   readonly clientKey: string;
-  /** A process for the text, or the reason why it is refused. */
-  readonly start: (text: string) => ChildProcess | { readonly refusal: string };
+  /** A process for the command, or the reason why it is refused. `input`: the text that it waits for, as far as it has come. */
+  readonly start: (command: string, input: string | null) => ChildProcess | { readonly refusal: string };
   readonly onActivity: () => void;
 }
 
@@ -99,13 +100,34 @@ function killGroup(child: ChildProcess): void {
   }
 }
 
+/** A text is looked at before it runs, so it is waited for; any other command has its standard input as it comes. */
 function serveExec(
   channel: ServerChannel,
-  text: string,
+  command: string,
   options: MemberServerOptions,
   children: Set<ChildProcess>,
 ): void {
-  const child = options.start(text);
+  const length = announcedLength(command);
+  if (length === null) return startExec(channel, { command, input: null }, options, children);
+  let input = Buffer.alloc(0);
+  const take = (chunk: Buffer): void => {
+    input = Buffer.concat([input, chunk]);
+    if (input.length >= length) begin();
+  };
+  const begin = (): void => {
+    channel.off('data', take).off('end', begin).pause();
+    startExec(channel, { command, input }, options, children);
+  };
+  channel.on('data', take).on('end', begin);
+}
+
+function startExec(
+  channel: ServerChannel,
+  { command, input }: { readonly command: string; readonly input: Buffer | null },
+  options: MemberServerOptions,
+  children: Set<ChildProcess>,
+): void {
+  const child = options.start(command, input?.toString() ?? null);
   if ('refusal' in child) {
     channel.stderr.write(`${child.refusal}\n`);
     channel.exit(126);
@@ -116,6 +138,7 @@ function serveExec(
   channel.on('error', () => undefined);
   channel.stderr.on('error', () => undefined);
   child.stdin?.on('error', () => undefined);
+  if (input !== null) child.stdin?.write(input);
   if (child.stdin !== null) channel.pipe(child.stdin);
   child.stdout?.on('error', () => undefined).pipe(channel, { end: false });
   child.stderr?.on('error', () => undefined).pipe(channel.stderr, { end: false });

@@ -12,6 +12,8 @@ import type { Layout } from './layout.ts';
 export const ASKING: readonly string[] = [
   'snap',
   'systemctl',
+  'systemd-run',
+  'unsquashfs',
   'journalctl',
   'lxd',
   'lxc',

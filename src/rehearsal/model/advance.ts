@@ -2,13 +2,13 @@
  * Moves a simulated cluster through time, and lets the outside in: signals that reached a daemon's process, its death. Owns the
  * one switch over everything that can happen.
  */
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
 import { onCommit, onConnect, onListen, onReady, signalDaemon } from './daemon.ts';
 import { beat, elect } from './raft.ts';
-import { addChange, changeInProgress, onChange, refreshSteps } from './snapd.ts';
+import { addChange, changeInProgress, onChange, refreshSteps, runningAppsText } from './snapd.ts';
 import type { Daemon, DaemonSignal, Happening, MemberState } from './types.ts';
 import { daemonExited, onRestart, onStopDeadline } from './unit.ts';
-import { daemonWith, requireMember, schedule, takeNext } from './world.ts';
+import { daemonWith, headOf, requireMember, schedule, takeNext } from './world.ts';
 import type { World } from './world.ts';
 
 /** Everything that is due at `until` happens, in order. */
@@ -53,6 +53,9 @@ function handle(world: World, what: Happening): void {
     case 'auto-refresh':
       autoRefresh(world, requireMember(world.state, what.member));
       return;
+    case 'timer':
+      runTimer(world, requireMember(world.state, what.member), what.unit);
+      return;
     case 'elect':
       elect(world);
       return;
@@ -82,10 +85,19 @@ function withDaemon(
 
 /** What `snap refresh lxd --cohort=+ --no-wait` does when LXD itself asks for it: a hold does not stop it. */
 function autoRefresh(world: World, member: MemberState): void {
-  const { channelHead } = world.state;
-  if (member.daemon?.phase !== 'serving' || channelHead === null || channelHead === member.revision) return;
-  if (changeInProgress(member) !== null) return;
-  addChange(world, member, { kind: 'refresh-snap', summary: 'Refresh "lxd" snap', steps: refreshSteps(channelHead) });
+  const head = headOf(world.state, member);
+  if (member.daemon?.phase !== 'serving' || head === member.revision) return;
+  if (changeInProgress(member) !== null || runningAppsText(member) !== null) return;
+  if (member.host.settings['store.access'] === 'offline') return;
+  const summary = 'Refresh "lxd" snap from "+" cohort';
+  addChange(world, member, { kind: 'refresh-snap', summary, steps: refreshSteps(head, { cohort: true }) });
+}
+
+/** One that was stopped meanwhile is not there any more. */
+function runTimer(world: World, member: MemberState, unit: string): void {
+  const timer = member.host.timers.find((one) => one.unit === unit);
+  member.host.timers = member.host.timers.filter((one) => one !== timer);
+  if (timer !== undefined) world.processes.run(member, timer.argv);
 }
 
 /** A signal reached the process that stands for a daemon. */

@@ -3,7 +3,7 @@
  * values; scenarios take it from there with the same acts that a person has.
  */
 import { makeGlobalDatabase, makeLocalDatabase } from './tables.ts';
-import type { Build, ClusterState, MemberState } from './types.ts';
+import type { Build, ClusterState, HostState, MemberState } from './types.ts';
 import { COMMON, schedule } from './world.ts';
 import type { World } from './world.ts';
 import { linkRevision } from './snapd.ts';
@@ -87,7 +87,6 @@ function makeMember(options: ClusterOptions, build: Build, index: number): Membe
       sub: 'dead',
       result: 'success',
       restarts: 0,
-      enabled: true,
       mainPid: 0,
       starts: [],
       stop: null,
@@ -116,7 +115,12 @@ function makeMember(options: ClusterOptions, build: Build, index: number): Membe
       restartOnFailure: true,
     },
     lastOutOfDateAt: 0,
+    host: makeHost(),
   };
+}
+
+export function makeHost(): HostState {
+  return { settings: {}, acknowledged: [], sessions: [], timers: [] };
 }
 
 /** Puts the first files in place and sets the heartbeat going. */

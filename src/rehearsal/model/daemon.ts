@@ -2,11 +2,12 @@
  * Life of one simulated LXD daemon: process start, look for a leader, the check's transaction, waiting or ready, signals, end.
  * Owns what LXD does; what systemd does about its end is in `unit.ts`. Facts: lxd-facts, start-up check before and after the fix.
  */
-import { instanceCmdline, LXCFS_CMDLINE } from '../processes.ts';
+import { instanceCmdline } from '../processes.ts';
+import { changeLxcfs } from './lxcfs.ts';
 import { beat, canWrite, reviewLeader } from './raft.ts';
 import { runStartupCheck } from './startup-check.ts';
 import { schemaOf } from './tables.ts';
-import type { Daemon, DaemonSignal, MemberState } from './types.ts';
+import type { Daemon, DaemonSignal, Instance, MemberState } from './types.ts';
 import {
   chance,
   COMMON,
@@ -20,7 +21,7 @@ import {
   schedule,
 } from './world.ts';
 import type { World } from './world.ts';
-import { globalDatabaseText, startFailedText, waitText } from './words.ts';
+import { globalDatabaseText, startFailedText, waitText } from './log-texts.ts';
 
 export function startDaemon(world: World, member: MemberState): void {
   const { state, timing } = world;
@@ -38,23 +39,6 @@ export function startDaemon(world: World, member: MemberState): void {
   };
   world.disk(member).write(`${COMMON}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
-}
-
-/** LXCFS is started by the snap's start script when it is not there. */
-export function startLxcfs(world: World, member: MemberState): void {
-  if (member.lxcfsPid !== null) return;
-  const pid = newRecordPid(world);
-  member.lxcfsPid = pid;
-  world.processes.addRecord(member, pid, LXCFS_CMDLINE);
-  world.disk(member).write(`${COMMON}/lxcfs.pid`, `${String(pid)}\n`);
-}
-
-export function killLxcfs(world: World, member: MemberState): void {
-  if (member.lxcfsPid === null) return;
-  world.processes.removeRecord(member, member.lxcfsPid);
-  member.lxcfsPid = null;
-  const running = member.instances.filter((instance) => instance.pid !== null).length;
-  recordImpact(world, member, `lxcfs-died ${String(running)} instances running`);
 }
 
 /** The socket answers and the dqlite node is up, unless the local database is too new for this binary. */
@@ -187,28 +171,34 @@ export function onReady(world: World, member: MemberState, daemon: Daemon): void
   if (signal !== undefined) signalDaemon(world, member, signal);
 }
 
-function startInstance(world: World, member: MemberState, instance: MemberState['instances'][number]): void {
+function startInstance(world: World, member: MemberState, instance: Instance): void {
   const pid = newRecordPid(world);
   instance.pid = pid;
+  if (instance.kind === 'container') instance.lxcfs = member.lxcfsPid;
   world.processes.addRecord(member, pid, instanceCmdline(instance));
 }
 
 /** They end here and LXD does not start them again on this member. */
 export function evacuateInstances(world: World, member: MemberState): void {
-  for (const instance of member.instances) {
-    if (instance.pid !== null) world.processes.removeRecord(member, instance.pid);
-    instance.pid = null;
-    instance.autostart = false;
-  }
+  endInstances(world, member);
+  for (const instance of member.instances) instance.autostart = false;
+}
+
+/** Returns those that ran. */
+function endInstances(world: World, member: MemberState): readonly Instance[] {
+  const running = member.instances.filter((instance) => instance.pid !== null);
+  changeLxcfs(world, member, () => {
+    for (const instance of running) {
+      if (instance.pid !== null) world.processes.removeRecord(member, instance.pid);
+      instance.pid = null;
+    }
+  });
+  return running;
 }
 
 function stopInstances(world: World, member: MemberState): void {
-  const stopped = member.instances.filter((instance) => instance.pid !== null);
-  for (const instance of stopped) {
-    if (instance.pid !== null) world.processes.removeRecord(member, instance.pid);
-    instance.pid = null;
-    instance.autostart = true;
-  }
+  const stopped = endInstances(world, member);
+  for (const instance of stopped) instance.autostart = true;
   recordImpact(world, member, `instances-stopped ${stopped.map((instance) => instance.name).join(' ') || '-'}`);
 }
 

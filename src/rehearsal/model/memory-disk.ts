@@ -3,25 +3,31 @@ import type { Build } from './types.ts';
 import type { MemberDisk } from './world.ts';
 
 export interface MemoryDisk extends MemberDisk {
-  /** Everything that was done, done again on another disk. */
+  /** Everything that was done, done again on another disk, with the times of then: whoever looks takes the newest copy of a table. */
   copyTo(other: MemberDisk): void;
 }
 
-export function makeMemoryDisk(): MemoryDisk {
+export function makeMemoryDisk(nowMs: () => number): MemoryDisk {
   const files = new Map<string, string>();
+  const writtenAt = new Map<string, number>();
+  const put = (path: string, text: string): void => {
+    files.set(path, text);
+    writtenAt.set(path, nowMs());
+  };
   const links = new Map<string, string>();
   const installed = new Map<string, Build>();
   return {
     read: (path) => files.get(path) ?? null,
-    write: (path, text) => void files.set(path, text),
-    append: (path, text) => void files.set(path, (files.get(path) ?? '') + text),
+    write: put,
+    append: (path, text) => put(path, (files.get(path) ?? '') + text),
     remove: (path) => void files.delete(path),
     link: (path, target) => void links.set(path, target),
     install: (build) => void installed.set(build.revision, build),
+    uninstall: (build) => void installed.delete(build.revision),
     copyTo(other) {
       for (const build of installed.values()) other.install(build);
       for (const [path, target] of links) other.link(path, target);
-      for (const [path, text] of files) other.write(path, text);
+      for (const [path, text] of files) other.write(path, text, writtenAt.get(path));
     },
   };
 }

@@ -6,7 +6,7 @@ import { mapNodes, nodesOf } from './tables.ts';
 import type { ClusterState, MemberState } from './types.ts';
 import { chance, log, requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
-import { heartbeatText, outOfDateText } from './words.ts';
+import { heartbeatText, outOfDateText } from './log-texts.ts';
 
 function nodeIsUp(member: MemberState): boolean {
   return member.daemon?.dqliteUp === true && !member.faults.partitioned;

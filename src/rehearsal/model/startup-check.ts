@@ -3,12 +3,10 @@
  * row, comparison row by row in table order, schema updates. Owns the decision; `daemon.ts` owns when it runs, whether the
  * commit gets through, and the removal of the file, which happens inside the transaction and so survives a rollback.
  */
-import { SqlError } from './sql-lexer.ts';
-import { runSql } from './sql-run.ts';
-import type { SqlDatabase } from './sql-run.ts';
+import { runSql, SqlError, type SqlDatabase } from './sql.ts';
 import { mapNodes, nodesOf, schemaOf } from './tables.ts';
 import type { Build, CheckOutcome } from './types.ts';
-import { behindText, inconsistentText } from './words.ts';
+import { behindText, inconsistentText } from './log-texts.ts';
 
 export interface CheckInput {
   readonly database: SqlDatabase;

@@ -1,8 +1,8 @@
 /**
  * The tables of LXD's two databases that matter here, and typed access to `nodes`. Columns are those of 5.0 to 6.9.
  */
-import type { SqlDatabase, SqlRow, SqlTable } from './sql-run.ts';
-import { heartbeatText } from './words.ts';
+import type { SqlDatabase, SqlRow, SqlTable } from './sql.ts';
+import { heartbeatText } from './log-texts.ts';
 
 export interface NodeRow {
   readonly id: number;

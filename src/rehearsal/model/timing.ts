@@ -27,6 +27,10 @@ export interface Timing {
   /** systemd's start limit, or null: a real daemon's start takes long enough to stay below it. */
   readonly startLimit: { readonly starts: number; readonly withinMs: number } | null;
   readonly outOfDateMs: number;
+  /** What snapd does between the stop of LXD and its start. */
+  readonly copyMs: number;
+  /** A whole snap from the store. */
+  readonly downloadMs: number;
 }
 
 export const TIMING: Timing = {
@@ -48,4 +52,6 @@ export const TIMING: Timing = {
   stopRefreshMs: 15_000,
   startLimit: null,
   outOfDateMs: 30_000,
+  copyMs: 3000,
+  downloadMs: 2000,
 };

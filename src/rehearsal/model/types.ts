@@ -2,7 +2,7 @@
  * State of a simulated cluster: plain values that can be written as JSON and read back. Owns the shapes; the other files of
  * this folder change them. Times are ms since the epoch on the simulation's own clock, which is true time for every member.
  */
-import type { SqlDatabase } from './sql-run.ts';
+import type { SqlDatabase } from './sql.ts';
 
 /** One build of the snap. */
 export interface Build {
@@ -55,7 +55,6 @@ interface Unit {
   sub: string;
   result: string;
   restarts: number;
-  enabled: boolean;
   mainPid: number;
   /** Moments of the last starts, for systemd's start limit. */
   starts: number[];
@@ -76,11 +75,18 @@ export interface Instance {
   readonly kind: 'container' | 'virtual-machine';
   /** LXD starts it when it becomes ready: `boot.autostart`, or it ran last. */
   autostart: boolean;
+  /** Process that gives a running container its view of memory and load; null once that was ended under it. */
+  lxcfs?: number | null;
 }
 
 export type ChangeStep =
   | { readonly kind: 'stop' }
-  | { readonly kind: 'link'; readonly revision: string }
+  /** Refused while a session is open, with LXD stopped already. */
+  | { readonly kind: 'unlink'; readonly ignoreRunning: boolean }
+  /** Copies data and writes profiles: what lies between stop and start. */
+  | { readonly kind: 'copy' }
+  /** `cohort`: whether the snap is in one afterwards; left as it is where it is not said. */
+  | { readonly kind: 'link'; readonly revision: string; readonly cohort?: boolean | undefined }
   | { readonly kind: 'start' }
   | { readonly kind: 'activate' }
   | { readonly kind: 'reload' }
@@ -91,13 +97,44 @@ export interface Change {
   readonly id: string;
   readonly kind: string;
   readonly summary: string;
-  status: 'Doing' | 'Done' | 'Error';
+  /** `Abort`: somebody asked for its end, and the step under way goes on. */
+  status: 'Doing' | 'Abort' | 'Done' | 'Undone' | 'Error';
   readonly spawn: number;
   ready: number | null;
-  readonly steps: readonly ChangeStep[];
+  steps: readonly ChangeStep[];
   step: number;
+  /** The revision that its `link` replaced, and whether the snap was in a cohort. */
+  before: string | null;
+  cohortBefore?: boolean;
+  /** Why a task of it failed. */
+  problem?: string;
+  /** A step failed: what is left of it puts everything back. */
+  undoing: boolean;
   /** The step under way was begun. */
   begun: boolean;
+  begunAt?: number;
+}
+
+/** A shell that a person has open: `lxc` and `lxd` of the snap count as running apps. */
+export interface Session {
+  readonly pid: number;
+  readonly app: 'lxc' | 'lxd';
+}
+
+/** Of `systemd-run --on-active`. */
+interface Timer {
+  readonly unit: string;
+  readonly argv: readonly string[];
+}
+
+/** What a host has beside LXD, as far as an upgrade comes across it. */
+export interface HostState {
+  /** `snap set system …`. */
+  settings: Record<string, string>;
+  /** Revisions of files whose assertion snapd was given. */
+  acknowledged: string[];
+  sessions: Session[];
+  timers: Timer[];
 }
 
 export interface JournalEntry {
@@ -144,6 +181,7 @@ export interface MemberState {
   userSocket: SocketUnit;
   userDaemonActive: boolean;
   daemon: Daemon | null;
+  /** The newest LXCFS, which the pid file names. */
   lxcfsPid: number | null;
   instances: Instance[];
   journal: JournalEntry[];
@@ -152,6 +190,7 @@ export interface MemberState {
   local: SqlDatabase;
   faults: Faults;
   lastOutOfDateAt: number;
+  host: HostState;
 }
 
 export type Happening =
@@ -164,6 +203,7 @@ export type Happening =
   | { readonly kind: 'stop-deadline'; readonly member: string; readonly deadline: number }
   | { readonly kind: 'change'; readonly member: string; readonly id: string }
   | { readonly kind: 'auto-refresh'; readonly member: string }
+  | { readonly kind: 'timer'; readonly member: string; readonly unit: string }
   | { readonly kind: 'elect' }
   | { readonly kind: 'heartbeat' };
 
@@ -174,6 +214,8 @@ export interface ClusterState {
   readonly builds: readonly Build[];
   /** Revision that the tracked channel offers; null: what is installed. */
   channelHead: string | null;
+  /** Revisions of other channels. */
+  channels?: Readonly<Record<string, string>>;
   database: SqlDatabase;
   leader: string | null;
   /** The one write transaction that may be open. */

@@ -2,7 +2,8 @@
  * The member's systemd as far as the LXD snap's units go: start, restart on failure, the snap's own start and stop scripts with
  * their `state` file, socket activation. Owns what happens around a daemon; LXD's own conduct is in `daemon.ts`.
  */
-import { forgetDaemon, killLxcfs, signalDaemon, startDaemon, startLxcfs } from './daemon.ts';
+import { forgetDaemon, signalDaemon, startDaemon } from './daemon.ts';
+import { killLxcfs, startLxcfs } from './lxcfs.ts';
 import type { MemberState, StopJob } from './types.ts';
 import { COMMON, DAEMON_UNIT, journal, newRecordPid, recordImpact, schedule, systemdSays } from './world.ts';
 import type { World } from './world.ts';
@@ -114,7 +115,7 @@ export function stopUnit(world: World, member: MemberState, changeKind: string |
     leaveDaemon(world, member);
     return;
   }
-  const refresh = changeKind === 'refresh-snap' || changeKind === 'auto-refresh';
+  const refresh = ['refresh-snap', 'auto-refresh', 'install-snap'].includes(changeKind ?? '');
   const reason = refresh ? 'snap refresh' : 'host shutdown';
   const { stopRefreshMs, stopShutdownMs } = world.timing;
   const waitMs = refresh ? stopRefreshMs : stopShutdownMs;

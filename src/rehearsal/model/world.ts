@@ -4,18 +4,20 @@
  */
 import type { Build, ClusterState, Daemon, Happening, MemberState } from './types.ts';
 import type { Timing } from './timing.ts';
-import { logLine } from './words.ts';
+import { logLine } from './log-texts.ts';
 
 /** Files of one member, by path below its root, such as `var/snap/lxd/common/state`. */
 export interface MemberDisk {
   read(path: string): string | null;
-  write(path: string, text: string): void;
+  /** `at`: when that was, ms; now unless said. */
+  write(path: string, text: string, at?: number): void;
   append(path: string, text: string): void;
   remove(path: string): void;
   /** A symbolic link, replaced when it is there. */
   link(path: string, target: string): void;
   /** Unpack a revision of the snap below `snap/lxd`; nothing when it is there. */
   install(build: Build): void;
+  uninstall(build: Build): void;
 }
 
 /** The member's processes, as its scripts see them. A pid of a record stands for no process of the host. */
@@ -26,6 +28,8 @@ export interface Processes {
   /** An entry in the member's process table that nothing may signal: LXCFS, an instance's monitor. */
   addRecord(member: MemberState, pid: number, cmdline: readonly string[]): void;
   removeRecord(member: MemberState, pid: number): void;
+  /** Run a command on the member as root, as its systemd does. Nobody waits for it. */
+  run(member: MemberState, argv: readonly string[]): void;
 }
 
 export interface World {
@@ -89,6 +93,11 @@ export function requireBuild(state: ClusterState, revision: string): Build {
   const build = state.builds.find((one) => one.revision === revision);
   if (build === undefined) throw new Error(`no build ${revision}`);
   return build;
+}
+
+/** The revision that the member's channel, or another one, has now. */
+export function headOf(state: ClusterState, member: MemberState, channel = member.tracking): string {
+  return state.channels?.[channel] ?? state.channelHead ?? member.revision;
 }
 
 /** The daemon of that very pid, or null when it has ended or been replaced. */

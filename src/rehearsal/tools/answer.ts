@@ -2,7 +2,7 @@
  * What a stand-in gets and gives. Owns the shapes that all tools share and the little formatting that snap and systemctl have in
  * common. A reply that can't be given yet is a function that is asked again as time moves on: that is how a call hangs.
  */
-import type { MemberState } from '../model/types.ts';
+import type { Build, MemberState } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
 export interface Call {
@@ -21,6 +21,22 @@ export interface Answer {
 
 export type Reply = Answer | (() => Answer | null);
 
+/** Files of the snap, by absolute path. */
+export interface SnapFiles {
+  /** Size of a whole one. */
+  readonly bytes: number;
+  /** The build whose whole file that is; null for a part of one and for anything else. */
+  identify(path: string): Build | null;
+  /** 0 when it is not there. */
+  size(path: string): number;
+  /** The first `bytes` of a build's file. False: not possible there. */
+  write(path: string, build: Build, bytes: number): boolean;
+  rename(from: string, to: string): void;
+  /** What can be unpacked, by its name inside the snap. */
+  contents(build: Build): readonly string[];
+  unpack(build: Build, name: string, target: string): void;
+}
+
 export interface ToolContext {
   readonly world: World;
   readonly member: MemberState;
@@ -29,6 +45,7 @@ export interface ToolContext {
   /** Write a file that the call named (`curl -o`, sqlite3's `.output`). False: not possible, or outside the member's and the temporary places. */
   readonly writeFile: (path: string, text: string) => boolean;
   readonly readFile: (path: string) => string | null;
+  readonly snaps: SnapFiles;
   /** The member's root directory: an absolute path on the host. */
   readonly root: string;
 }
@@ -41,6 +58,27 @@ export function done(out = '', err = '', code = 0): Answer {
 
 export function failed(text: string, code = 1): Answer {
   return { code, out: '', err: `${text}\n` };
+}
+
+const ERROR_WIDTH = 80;
+const ERROR_INDENT = ' '.repeat('error: '.length);
+
+/** An error as snap prints it: broken at 80 columns, and what follows stands under the first word. */
+export function snapFailed(text: string): Answer {
+  const lines: string[] = [];
+  let line = 'error:';
+  for (const word of text.split(' ')) {
+    if (line.length + 1 + word.length > ERROR_WIDTH) {
+      lines.push(line);
+      line = `${ERROR_INDENT}${word}`;
+    } else line += ` ${word}`;
+  }
+  return failed([...lines, line].join('\n'));
+}
+
+/** `snap set system store.access=offline` is in force. */
+export function storeIsOffline(what = ''): Answer {
+  return snapFailed(`${what}store is marked offline, use 'snap unset system store.access' to go online`);
 }
 
 /** `then` on the answer of a reply, now or later. */

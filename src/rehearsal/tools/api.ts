@@ -3,12 +3,10 @@
  * (lxd-facts, "What each situation looks like"). A connection to the socket of a stopped service starts it.
  */
 import { canWrite } from '../model/raft.ts';
-import { SqlError } from '../model/sql-lexer.ts';
-import { runSql } from '../model/sql-run.ts';
-import type { SqlDatabase, SqlResult } from '../model/sql-run.ts';
+import { runSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
-import { requireBuild } from '../model/world.ts';
+import { journal, requireBuild } from '../model/world.ts';
 import { findAutostart } from './autostart.ts';
 import type { ToolContext } from './answer.ts';
 import { clusterMembers, serverInfo, setConfig } from './cluster-api.ts';
@@ -31,6 +29,8 @@ export type Pending = () => ApiResult | null;
 
 /** How long a serving member tries to reach a leader before it gives up. */
 const NO_LEADER_MS = 10_000;
+/** What LXD says, before a stack trace, when it is asked for the global database and has not opened it. */
+const PANIC = 'http: panic serving @: runtime error: invalid memory address or nil pointer dereference';
 const NO_LEADER = 'failed to create dqlite connection: no available dqlite leader server found';
 
 function success(metadata: unknown): ApiResult {
@@ -109,7 +109,10 @@ function sql(context: ToolContext, body: string, daemon: Daemon, startedAt: numb
   const build = requireBuild(world.state, daemon.revision);
   const hasHandle =
     daemon.phase === 'serving' || daemon.phase === 'aligned' || (daemon.phase === 'waiting' && !build.hasFix);
-  if (!hasHandle) return { kind: 'eof' };
+  if (!hasHandle) {
+    journal(world, member, 'lxd.daemon', daemon.pid, PANIC);
+    return { kind: 'eof' };
+  }
   if (!canWrite(world.state, member)) {
     return world.state.now - startedAt < NO_LEADER_MS ? null : failure(500, NO_LEADER);
   }

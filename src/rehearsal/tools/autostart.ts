@@ -1,14 +1,39 @@
 /**
- * The one joined query that a probe sends, answered from the members' own lists: the rehearsal's SQL knows no joins. Those that a
- * simulated LXD starts by itself, with the empty first row that the statement gives.
+ * Which instances a simulated LXD starts by itself. They stand in the members' own lists: the tables that LXD has for them are made for
+ * the one statement that asks.
  */
-import type { SqlResult } from '../model/sql-run.ts';
+import { runSql, type SqlDatabase, type SqlResult, type SqlTable } from '../model/sql.ts';
+import { nodesOf } from '../model/tables.ts';
 import type { World } from '../model/world.ts';
 
 export function findAutostart({ state }: World, sql: string): SqlResult | null {
   if (!sql.includes("'volatile.last_state.power'")) return null;
-  const rows = state.members.flatMap(({ name, instances }) =>
-    instances.filter(({ autostart }) => autostart).map((one) => [name, 'default', one.name]),
-  );
-  return { kind: 'select', columns: ['member', 'project', 'name'], rows: [['', '', ''], ...rows], rowsAffected: 0 };
+  return runSql({ ...state.database, ...instanceTables(state) }, sql, state.now).results[0] ?? null;
+}
+
+function instanceTables({ members, database }: World['state']): SqlDatabase {
+  const all = members.flatMap(({ name: member, instances }) => instances.map((one) => ({ ...one, member })));
+  const nodes = new Map(nodesOf(database).map(({ id, name }) => [name, id]));
+  const rows = all.map(({ name, member }, index) => ({
+    id: index + 1,
+    node_id: nodes.get(member) ?? null,
+    name,
+    project_id: 1,
+  }));
+  const settings = all.map(({ autostart }, index) => ({
+    instance_id: index + 1,
+    key: 'boot.autostart',
+    value: String(autostart),
+  }));
+  return {
+    projects: table(['id', 'name'], [{ id: 1, name: 'default' }]),
+    instances: table(['id', 'node_id', 'name', 'project_id'], rows),
+    instances_config: table(['instance_id', 'key', 'value'], settings),
+    instances_profiles: table(['instance_id', 'profile_id', 'apply_order'], []),
+    profiles_config: table(['profile_id', 'key', 'value'], []),
+  };
+}
+
+function table(columns: readonly string[], rows: SqlTable['rows']): SqlTable {
+  return { columns, rows, key: null };
 }

@@ -1,7 +1,7 @@
 /**
  * How `lxd` and `lxc` reach the daemon: the same API as curl, with their own words for what goes wrong.
  */
-import { assertNever } from '../../domain/assert-never.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
 import { hasKeys, parseJson } from '../json.ts';
 import { done, failed } from './answer.ts';
 import type { Answer, Call, Reply, ToolContext } from './answer.ts';

@@ -2,7 +2,7 @@
  * Bodies of the public API that a probe reads: `/1.0`, the members with LXD's own status words, and the configuration. Status
  * comes from rows alone, as in LXD: it says nothing about who serves.
  */
-import { runSql } from '../model/sql-run.ts';
+import { runSql } from '../model/sql.ts';
 import { configOf, nodesOf } from '../model/tables.ts';
 import type { NodeRow } from '../model/tables.ts';
 import { requireBuild } from '../model/world.ts';

@@ -69,6 +69,7 @@ function parse(call: Call): Parsed | string {
       current = emptyTransfer();
       transfers.push(current);
     } else if (word === '--fail-early') failEarly = true;
+    else if (index === 0 && (word === '-q' || word === '--disable')) continue;
     else if (WITH_VALUE.has(word)) {
       index += 1;
       setValue(current, word, call.argv[index] ?? '', call.stdin);

@@ -10,10 +10,14 @@ import { pgrep } from './pgrep.ts';
 import { snap } from './snap.ts';
 import { sqlite } from './sqlite.ts';
 import { systemctl } from './systemctl.ts';
+import { systemdRun } from './systemd-run.ts';
+import { unsquashfs } from './unsquashfs.ts';
 
 const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   ['snap', snap],
   ['systemctl', systemctl],
+  ['systemd-run', systemdRun],
+  ['unsquashfs', unsquashfs],
   ['journalctl', journalctl],
   ['lxd', lxd],
   ['lxc', lxc],

@@ -42,6 +42,9 @@ function query(context: ToolContext, from: Call, words: readonly string[]): Repl
     else if (word === '-d' || word === '--data') body = words[(index += 1)] ?? '';
     else if (!word.startsWith('-')) path = word;
   }
+  const [, remote = 'local', rest = path] = /^([^/:]*):(.*)$/.exec(path) ?? [];
+  if (remote !== 'local') return failed(`Error: The remote "${remote}" doesn't exist`);
+  path = rest;
   return afterReply(callApi(context, from, method, path, body), (answer) =>
     answer.code === 0 ? done(`${answer.out}\n`) : answer,
   );

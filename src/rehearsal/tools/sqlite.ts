@@ -2,9 +2,7 @@
  * `sqlite3` on a database that the rehearsal wrote, or a copy of one: a JSON text under the name of a database. Understands the
  * dot commands that a probe sends; a file that is cut to nothing has no tables, as with the real one.
  */
-import { SqlError } from '../model/sql-lexer.ts';
-import { runSql } from '../model/sql-run.ts';
-import type { SqlDatabase, SqlValue } from '../model/sql-run.ts';
+import { runSql, SqlError, type SqlDatabase, type SqlValue } from '../model/sql.ts';
 import { hasKeys, parseJson } from '../json.ts';
 import { findAutostart } from './autostart.ts';
 import { done, failed } from './answer.ts';

@@ -2,17 +2,21 @@
  * `systemctl` on the LXD snap's units, with the words and exit codes of systemd 252. What the units do is in `model/unit.ts`.
  */
 import { killDaemon } from '../model/advance.ts';
+import { activating, stopActivation } from '../model/snapd.ts';
 import type { MemberState } from '../model/types.ts';
 import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
 import { DAEMON_UNIT } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import { done, failed } from './answer.ts';
 import type { Answer, Call, Reply, ToolContext } from './answer.ts';
+import { findTimer } from './systemd-run.ts';
 
 const SOCKET = 'snap.lxd.daemon.unix.socket';
 const USER_SOCKET = 'snap.lxd.user-daemon.unix.socket';
 const USER_DAEMON = 'snap.lxd.user-daemon.service';
-const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON];
+/** A client that runs once at each start of the snap, and waits for LXD. */
+const ACTIVATION = 'snap.lxd.activate.service';
+const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION];
 const CHANGES: readonly string[] = ['start', 'stop', 'restart', 'reload', 'reset-failed', 'kill', 'enable', 'disable'];
 
 interface Words {
@@ -39,17 +43,18 @@ function readWords(argv: readonly string[]): Words {
     } else if (word.startsWith('-')) flags.add(name);
     else plain.push(word);
   }
-  const units = plain.slice(1).map((unit) => (/\.(?:service|socket)$/.test(unit) ? unit : `${unit}.service`));
+  const units = plain.slice(1).map((unit) => (/\.(?:service|socket|timer)$/.test(unit) ? unit : `${unit}.service`));
   return { verb: plain[0] ?? 'list-units', units, flags, properties, signal };
 }
 
 export function systemctl(context: ToolContext, call: Call): Reply {
   const { world, member } = context;
   const words = readWords(call.argv);
+  const isLoaded = (unit: string): boolean => UNITS.includes(unit) || findTimer(member, unit);
   if (call.argv.includes('--version')) return done('systemd 252 (252.39-1~deb12u1)\n');
   switch (words.verb) {
     case 'is-active':
-      return isState(words, (unit) => activeState(member, unit), ['active'], 3);
+      return isState(words, (unit) => activeState(member, unit), ['active'], words.units.every(isLoaded) ? 3 : 4);
     case 'is-failed':
       return isState(words, (unit) => activeState(member, unit), ['failed'], 1);
     case 'is-enabled':
@@ -60,29 +65,55 @@ export function systemctl(context: ToolContext, call: Call): Reply {
   }
   if (!CHANGES.includes(words.verb)) return failed(`Unknown command verb ${words.verb}.`);
   if (!call.root) return failed(`Failed to ${words.verb} ${words.units.join(' ')}: Access denied`);
-  for (const unit of words.units) {
-    if (!UNITS.includes(unit)) return failed(`Failed to ${words.verb} ${unit}: Unit ${unit} not found.`, 5);
+  const others = words.units.filter((unit) => !(words.verb === 'stop' && findTimer(member, unit)));
+  const unknown = others.find((unit) => !UNITS.includes(unit));
+  if (unknown !== undefined) return unknownUnit(words.verb, unknown);
+  member.host.timers = member.host.timers.filter(({ unit }) => !words.units.includes(unit));
+  return change(world, member, { ...words, units: others });
+}
+
+/** What would be started is looked for on the disk; what is ended has to be loaded. */
+function unknownUnit(verb: string, unit: string): Answer {
+  switch (verb) {
+    case 'stop':
+      return failed(`Failed to stop ${unit}: Unit ${unit} not loaded.`, 5);
+    case 'reset-failed':
+      return failed(`Failed to reset failed state of unit ${unit}: Unit ${unit} not loaded.`);
+    case 'kill':
+      return failed(`Failed to kill unit ${unit}: Unit ${unit} not loaded.`);
+    case 'enable':
+    case 'disable':
+      return failed(`Failed to ${verb} unit: Unit file ${unit} does not exist.`);
+    default:
+      return failed(`Failed to ${verb} ${unit}: Unit ${unit} not found.`, 5);
   }
-  return change(world, member, words);
 }
 
 function activeState(member: MemberState, unit: string): string {
+  if (findTimer(member, unit)) return 'active';
   if (unit === DAEMON_UNIT) return member.unit.active;
+  if (unit === ACTIVATION) return activating(member) === null ? 'inactive' : 'activating';
   if (unit === SOCKET) return member.socket.active ? 'active' : 'inactive';
   if (unit === USER_SOCKET) return member.userSocket.active ? 'active' : 'inactive';
   return unit === USER_DAEMON && member.userDaemonActive ? 'active' : 'inactive';
 }
 
 function subState(member: MemberState, unit: string): string {
+  if (findTimer(member, unit)) return 'waiting';
   if (unit === DAEMON_UNIT) return member.unit.sub;
+  if (unit === ACTIVATION) return activating(member) === null ? 'dead' : 'start';
   const active = activeState(member, unit) === 'active';
   if (unit.endsWith('.socket')) return active ? (member.daemon === null ? 'listening' : 'running') : 'dead';
   return active ? 'running' : 'dead';
 }
 
+/** Services that have sockets are `static`, on or off: what is switched off is the socket. */
 function fileState(member: MemberState, unit: string): string {
-  if (unit === DAEMON_UNIT) return member.unit.enabled ? 'enabled' : 'disabled';
-  return UNITS.includes(unit) ? 'enabled' : 'not-found';
+  if (findTimer(member, unit)) return 'transient';
+  if (!UNITS.includes(unit)) return 'not-found';
+  if (unit === ACTIVATION) return member.socket.enabled || member.userSocket.enabled ? 'enabled' : 'disabled';
+  if (!unit.endsWith('.socket')) return 'static';
+  return (unit === SOCKET ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
 }
 
 function isState(words: Words, stateOf: (unit: string) => string, good: readonly string[], otherwise: number): Answer {
@@ -107,7 +138,7 @@ function show(member: MemberState, words: Words): Answer {
 }
 
 function factsOf(member: MemberState, unit: string): Readonly<Record<string, string>> {
-  const known = UNITS.includes(unit);
+  const known = UNITS.includes(unit) || findTimer(member, unit);
   const common = {
     Id: unit,
     LoadState: known ? 'loaded' : 'not-found',
@@ -152,6 +183,10 @@ function act(world: World, member: MemberState, words: Words, unit: string): voi
     actOnDaemon(world, member, words);
     return;
   }
+  if (unit === ACTIVATION) {
+    if (verb === 'stop') stopActivation(member);
+    return;
+  }
   if (unit === USER_DAEMON) {
     if (verb === 'stop') member.userDaemonActive = false;
     return;
@@ -193,6 +228,6 @@ function actOnDaemon(world: World, member: MemberState, words: Words): void {
       killDaemon(world, member, words.signal);
       return;
     default:
-      unit.enabled = words.verb === 'enable' || (words.verb !== 'disable' && unit.enabled);
+    // A service without an install section can't be enabled nor disabled.
   }
 }

@@ -1,8 +1,8 @@
 /** A member's lane: one bar per state, soft where nobody saw the moment of the change. Pure. */
-import type { MemberState } from '../../domain/timeline.ts';
+import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { Lane, Segment } from '../lanes.ts';
-import { seconds, STATE_LABELS } from '../words.ts';
+import { seconds, STATE_LABELS } from '../phrases.ts';
 import { round, widthOf, type Frame } from './frame.ts';
 import { hasPattern, hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';

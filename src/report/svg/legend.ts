@@ -1,8 +1,8 @@
 /** The legend: what colours, patterns, letters and shapes mean, those that occur. Pure. */
-import type { OrderedEntry } from '../../domain/timeline-order.ts';
-import { MEMBER_STATES, type MemberState } from '../../domain/timeline.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 import type { Lane } from '../lanes.ts';
-import { STATE_LABELS } from '../words.ts';
+import { STATE_LABELS } from '../phrases.ts';
 import { RIGHT, round, WIDTH, widthOf } from './frame.ts';
 import { signsOf } from './marks.ts';
 import { hatch } from './hatch.ts';

@@ -2,11 +2,11 @@
  * Entries as marks: each one is drawn once, in the row where it belongs, with its words as a title. Shapes tell kinds apart, not
  * colour alone. Pure.
  */
-import { assertNever } from '../../domain/assert-never.ts';
-import type { OrderedEntry } from '../../domain/timeline-order.ts';
-import type { TimelineEntry, TimelineKind } from '../../domain/timeline.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { groupOf, isoTime, textOf } from '../words.ts';
+import { groupOf, isoTime, textOf } from '../phrases.ts';
 import { drawn, type Place, type Shape } from './shapes.ts';
 
 export type Row = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
@@ -53,6 +53,7 @@ const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
   'incident-resolved': FLAG,
   'incident-reopened': FLAG,
   'incident-lead': FLAG,
+  'incident-worsened': FLAG,
   'finding-appeared': { shape: 'up', words: 'finding appeared' },
   'finding-cleared': { shape: 'down', words: 'finding gone' },
   'watch-said': { shape: 'eye', words: 'the watch spoke' },

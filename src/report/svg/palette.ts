@@ -2,7 +2,7 @@
  * Colours and patterns of the picture, light and dark. Pure data and its style sheet. States differ in lightness and in pattern, not
  * in hue alone, so that they are told apart by people who see fewer colours and on grey paper; hues after Okabe and Ito.
  */
-import { MEMBER_STATES, type MemberState } from '../../domain/timeline.ts';
+import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 
 /** `auto` follows the reader's setting; for a browser alone. */
 export type Theme = 'light' | 'dark' | 'auto';

@@ -3,11 +3,10 @@
  * as marks, below them the axis (UTC) and a legend. Pure. No script and nothing from elsewhere; every entry is in it, with its words
  * as a title.
  */
-import { describeDuration } from '../../domain/duration.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { lanesOf, outagesOf, type Lane, type Outage } from '../lanes.ts';
+import { lanesOf, lengthOf, outagesOf, type Lane, type Outage } from '../lanes.ts';
 import type { ReportSubject, TimeRange } from '../subject.ts';
-import { rangeWords, titleOf } from '../words.ts';
+import { lengthWords, rangeWords, titleOf } from '../phrases.ts';
 import { ticksOf } from './axis.ts';
 import { cutTo, frameOf, picturedRange, RIGHT, round, shownRange, TOP, WIDTH, widthOf, type Frame } from './frame.ts';
 import { gradientDefinitions, laneBars } from './lane-bars.ts';
@@ -152,22 +151,37 @@ function shade(left: number, right: number, top: number, bottom: number): string
   return `<rect x="${left}" y="${top}" width="${round(Math.max(0.6, right - left))}" height="${bottom - top}" class="lt-some"/>`;
 }
 
-/** A thin bar while some don't serve, a full one with words while none does. */
-function outageRow(outages: readonly Outage[], { x }: Frame, y: number): string {
+/** A thin bar while some don't serve, a full one with words while none does; pale where it may not have begun, or have ended already. */
+function outageRow(outages: readonly Outage[], frame: Frame, y: number): string {
   return outages
-    .map(({ from, to, whole }) => {
-      const [left, width] = [x(from), round(Math.max(0.8, x(to) - x(from)))];
-      const took = describeDuration(to - from);
-      const words = [`no member serves, ${took}`, took].find((text) => widthOf(text, 11) + 8 < width);
+    .map((outage) => {
+      const { from, until, earliest, to, whole } = outage;
+      const took = lengthWords(lengthOf([outage]));
       const title = `<title>${whole ? 'No member serves' : 'Some members do not serve'}: ${took}</title>`;
-      if (!whole) return `<g>${title}<rect x="${left}" y="${y + 6}" width="${width}" height="6" class="lt-bad"/></g>`;
-      const text =
-        words === undefined
-          ? ''
-          : `<text x="${round(left + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${words}</text>`;
-      return `<g>${title}<rect x="${left}" y="${y}" width="${width}" height="18" rx="2" class="lt-whole"/>${text}</g>`;
+      const look = whole ? `y="${y}" height="18" rx="2" class="lt-whole"` : `y="${y + 6}" height="6" class="lt-bad"`;
+      const perhaps = [span(frame, earliest, from), span(frame, until, to)]
+        .filter(({ width }) => width >= 0.5)
+        .map(({ x, width }) => `<rect x="${x}" width="${width}" ${look} opacity="0.4"/>`);
+      const surely = span(frame, from, until);
+      const bar = `<rect x="${surely.x}" width="${Math.max(0.8, surely.width)}" ${look}/>`;
+      return `<g>${title}${perhaps.join('')}${bar}${whole ? outageWords(took, surely, y) : ''}</g>`;
     })
     .join('');
+}
+
+interface Span {
+  readonly x: number;
+  readonly width: number;
+}
+
+function span({ x }: Frame, from: number, to: number): Span {
+  return { x: x(from), width: round(x(to) - x(from)) };
+}
+
+function outageWords(took: string, { x, width }: Span, y: number): string {
+  const words = [`no member serves, ${took}`, took].find((text) => widthOf(text, 11) + 8 < width);
+  if (words === undefined) return '';
+  return `<text x="${round(x + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${words}</text>`;
 }
 
 function grid(frame: Frame, { top, bottom }: Rows): readonly string[] {

@@ -47,7 +47,10 @@ describe('completion', () => {
     ['status p', ['prod ']],
     ['recover prod --st', ['--strategy ']],
     ['recover prod --strategy patch', ['patch-in-place ']],
-    ['recover prod --dry-run --', ['--strategy ', '--to ', '--of ', '--instances ', '--reason ']],
+    [
+      'recover prod --dry-run --',
+      ['--strategy ', '--to ', '--of ', '--instances ', '--at ', '--reason ', '--take-over '],
+    ],
     ['help wa', ['wait ', 'watch ']],
     ['nonsense x', []],
   ])('%j', (line, found) => {
@@ -69,8 +72,8 @@ describe('a session', () => {
   test('presses the button of the last card that has any', async () => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('alice', 'recover prod', 'help');
-    const lines = await world.type('bob', '3', '2');
-    expect(only(lines, 'problem').text).toContain('no button 3');
+    const lines = await world.type('bob', '4', '2');
+    expect(only(lines, 'problem').text).toContain('no button 4');
     expect(only(lines, 'run').state).toBe('rejected');
   });
 
@@ -86,7 +89,7 @@ describe('a session', () => {
     await world.type('alice', 'recover prod');
     const before = printed.length;
     await world.type('bob', 'approve');
-    expect(printed.slice(before)[0]).toMatch(/^ {2}r[0-9a-z]{6}: approved, about to start$/);
+    expect(printed.slice(before).join('\n')).toMatch(/^ {2}r[0-9a-z]{6}: approved, about to start$/m);
     expect(printed.slice(before).join('\n')).not.toContain('Outage');
   });
 });

@@ -86,6 +86,48 @@ describe('a card', () => {
   });
 });
 
+describe('what a person copies or compares', () => {
+  const NARROW = { width: 40, style: PLAIN };
+  const NEXT = text('Lower the recorded number, after an approval: ', mono('/lxd recover prod --dry-run'), '.');
+
+  test('a command stays on one line, and in its colour', () => {
+    const card = message('m', 'info', [NEXT]);
+    expect(renderMessage(card, NARROW)).toEqual([
+      '  Lower the recorded number, after an',
+      '  approval: /lxd recover prod --dry-run.',
+    ]);
+    expect(renderMessage(card, { ...NARROW, style: COLOURED })[1]).toContain(
+      COLOURED.mono('/lxd recover prod --dry-run'),
+    );
+  });
+
+  test('a command that is wider than a line is broken at its blanks', () => {
+    const card = message('m', 'info', [text(mono('/lxd recover prod --strategy planned-downgrade --to 5.21.2'))]);
+    expect(renderMessage(card, NARROW)).toEqual(['  /lxd recover prod --strategy', '  planned-downgrade --to 5.21.2']);
+  });
+
+  test('a number stays with its unit', () => {
+    expect(wrap('It ran 22 s. Then 3 min 20 s, and 5 more', 9)).toEqual([
+      'It ran',
+      '22 s.',
+      'Then',
+      '3 min',
+      '20 s, and',
+      '5 more',
+    ]);
+  });
+
+  test('a heading has one sign, and its lines stand below each other', () => {
+    const titled = (words: string): readonly string[] =>
+      renderMessage(message('m', 'danger', [heading(words)]), NARROW);
+    expect(titled('✗ Every member runs 5.21.2, but the database records 402')).toEqual([
+      '✗ Every member runs 5.21.2, but the',
+      '  database records 402',
+    ]);
+    expect(titled('prod: in step')).toEqual(['● prod: in step']);
+  });
+});
+
 describe('wrapping', () => {
   test('never exceeds the width and loses no character but blanks', () => {
     fc.assert(
@@ -97,9 +139,22 @@ describe('wrapping', () => {
     );
   });
 
-  test('counts wide characters twice and combining ones not at all', () => {
-    expect(widthOf('日本')).toBe(4);
-    expect(widthOf('e\u0301')).toBe(1);
+  test.each([
+    ['日本', 4],
+    ['e\u0301', 1],
+    ['🔴', 2],
+    ['✅', 2],
+    ['⏳', 2],
+    ['⚠\ufe0f', 2],
+    ['👩‍🚒', 2],
+    ['🇩🇪', 2],
+    ['✗ ▓░ ≠', 6],
+  ])('%s takes %i columns', (signs, width) => {
+    expect(widthOf(signs)).toBe(width);
+  });
+
+  test('never cuts through a sign', () => {
+    expect(wrap('👩‍🚒👩‍🚒👩‍🚒', 4)).toEqual(['👩‍🚒👩‍🚒', '👩‍🚒']);
   });
 });
 

@@ -122,6 +122,18 @@ describe('the connection', () => {
     expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 1]);
   });
 
+  test('a client whose library broke is given up, and another one made, ever more slowly', async () => {
+    const { connection, clients, sleeps } = setUp([ready, ready, ready]);
+    await connection.start(() => {});
+    for (const count of [2, 3]) {
+      connection.renew();
+      while (clients.length < count) await new Promise((resolve) => setImmediate(resolve));
+    }
+    await connection.stop();
+    expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 1, 1]);
+    expect(sleeps).toEqual([10_000, 15_000, 30_000]);
+  });
+
   test('stopping twice, or before anything began, is fine', async () => {
     const { connection } = setUp([]);
     await connection.stop();

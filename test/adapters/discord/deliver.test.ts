@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Api } from '../../../src/adapters/discord/api.ts';
-import { createBounded } from '../../../src/adapters/discord/bounded.ts';
-import { createDelivering, uniqueOf } from '../../../src/adapters/discord/deliver.ts';
+import { uniqueOf } from '../../../src/adapters/discord/body.ts';
+import { createBounded } from '../../../src/adapters/kit/bounded.ts';
+import { createDelivering } from '../../../src/adapters/discord/deliver.ts';
 import type { Payload } from '../../../src/adapters/discord/render.ts';
 import { createReplies, type Ack } from '../../../src/adapters/discord/replies.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
@@ -37,6 +38,17 @@ describe('posting', () => {
     const body = bodyOf(asked[0]);
     expect(body).toMatchObject({ content: '🟢 prod is in step', allowed_mentions: { parse: [] }, enforce_nonce: true });
     expect(String(body.nonce).length).toBeLessThanOrEqual(25);
+  });
+
+  test('a card calls exactly those that it is told to, once', async () => {
+    const { chat, asked } = setUp();
+    const calls = ['discord:role:7', 'discord:8', 'slack:U1'];
+    await chat.post(HERE, { ...CARD, calls }, 'a');
+    const body = bodyOf(asked[0]);
+    expect(body.content).toBe('🟢 prod is in step <@&7> <@8>');
+    expect(body.allowed_mentions).toEqual({ parse: [], roles: ['7'], users: ['8'] });
+    await chat.edit(HERE, '1001', { ...CARD, calls });
+    expect(bodyOf(asked[1]).allowed_mentions).toEqual({ parse: [], roles: [], users: [] });
   });
 
   test('the nonce is the same for the same card and another for another', () => {
@@ -86,12 +98,27 @@ describe('posting', () => {
     },
   );
 
-  test('a deleted root message whose thread never began is gone', async () => {
-    const { chat } = setUp({ createMessage: [apiError(404, 10_003)], startThread: [apiError(404, 10_008)] });
-    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({
-      kind: 'gone',
-      reason: expect.stringContaining('deleted') as string,
+  test.each([
+    ['a deleted root message whose thread never began', { startThread: [apiError(404, 10_008)] }],
+    ['a deleted thread, which Discord still counts as made', { startThread: [apiError(400, 160_004)] }],
+  ])('%s: the answer goes to the channel', async (_, answers) => {
+    const { chat, asked } = setUp({
+      createMessage: [apiError(404, 10_003), apiError(404, 10_003)].slice(
+        0,
+        'startThread' in answers && answers.startThread[0]?.code === 160_004 ? 2 : 1,
+      ),
+      ...answers,
     });
+    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(asked.at(-1)?.slice(0, 2)).toEqual(['createMessage', '42']);
+  });
+
+  test('a repeated post whose card has changed meanwhile is edited: Discord returns what stood there', async () => {
+    const there = { id: '7', channel_id: '42', content: '🟠 prod waits for approval', embeds: [] };
+    const { chat, asked } = setUp({ createMessage: [there] });
+    expect(await chat.post(HERE, CARD, 'a')).toEqual({ kind: 'delivered', externalId: '7' });
+    expect(steps(asked)).toEqual(['createMessage 42', 'editMessage 42']);
+    expect(bodyOf(asked[1]).content).toBe('🟢 prod is in step');
   });
 
   test('files that the server does not take are left out, and the message says so', async () => {
@@ -99,13 +126,28 @@ describe('posting', () => {
     const files = [{ name: 'timeline.html', mime: 'text/html', bytes: new Uint8Array(9) }];
     expect(await chat.post(HERE, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
     expect(asked.map((each) => (each[3] as readonly unknown[]).length)).toEqual([1, 0]);
+    // Ids are texts: https://github.com/discord/discord-api-spec, SnowflakeType.
+    expect(bodyOf(asked[0]).attachments).toEqual([{ id: '0', filename: 'timeline.html' }]);
     expect(JSON.stringify(bodyOf(asked[1]).embeds)).toContain('timeline.html');
   });
 
-  test('a refusal of the form is an error in the log', async () => {
-    const { chat, told } = setUp({ createMessage: [apiError(400, 50_035)] });
-    expect(await chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'gone' });
-    expect(told).toMatchObject([{ level: 'error' }]);
+  test.each([
+    ['Attach Files is missing', apiError(403, 50_013), /Attach Files/],
+    ['the server’s uploads are limited', apiError(400, 400_001), /takes no such files/],
+  ])('where %s the words come without the files, and say why', async (_, refusal, why) => {
+    const { chat, asked } = setUp({ createMessage: [refusal] });
+    const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(9) }];
+    expect(await chat.post(HERE, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(JSON.stringify(bodyOf(asked[1]).embeds)).toMatch(/Left out: timeline/);
+    expect(JSON.stringify(bodyOf(asked[1]).embeds)).toMatch(why);
+  });
+
+  test('a form that is refused is sent as one line; refused again it is an error in the log, and no end', async () => {
+    const once = setUp({ createMessage: [apiError(400, 50_035)] });
+    expect(await once.chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
+    const twice = setUp({ createMessage: [apiError(400, 50_035), apiError(400, 50_035)] });
+    expect(await twice.chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'blocked' });
+    expect(twice.told.at(-1)).toMatchObject({ level: 'error' });
   });
 
   test('an outage is tried again later', async () => {
@@ -135,6 +177,17 @@ describe('editing', () => {
     expect(steps(asked)).toEqual(['editMessage 1001', 'unarchive 1001', 'editMessage 1001']);
   });
 
+  test.each([
+    ['locked', apiError(403, 160_005)],
+    ['locked, and the bot lacks Manage Threads', apiError(403, 50_013)],
+  ])('in a thread that is %s becomes a new card in the channel, which is edited from then on', async (_, refusal) => {
+    const { chat, asked } = setUp({ editMessage: [refusal] });
+    const moved = await chat.edit(UNDER, '7', CARD);
+    expect(moved).toEqual({ kind: 'delivered', externalId: '1001' });
+    await chat.edit(UNDER, '1001', CARD);
+    expect(steps(asked)).toEqual(['editMessage 1001', 'createMessage 42', 'editMessage 42']);
+  });
+
   test('of a deleted message is gone', async () => {
     const { chat } = setUp({ editMessage: [apiError(404, 10_008)] });
     expect(await chat.edit(HERE, '7', CARD)).toMatchObject({
@@ -154,7 +207,7 @@ describe('private answers', () => {
     };
     return {
       editReply: say('first'),
-      followUp: say('more'),
+      followUp: (payload, seenBy) => say(seenBy === 'person' ? 'more' : 'to all')(payload),
       editMessage: (id, payload) => say(`edit ${id}`)(payload).then(() => undefined),
       deleteReply: () => Promise.resolve(void said.push('removed')),
     };
@@ -180,7 +233,7 @@ describe('private answers', () => {
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
     expect(said).toEqual([]);
     expect(bodyOf(asked[0])).toMatchObject({
-      content: '<@5> 🟢 prod is in step',
+      content: '🟢 prod is in step <@5>',
       allowed_mentions: { parse: [], users: ['5'] },
     });
   });
@@ -190,6 +243,25 @@ describe('private answers', () => {
     replies.open({ user: '5', channel: '42' }, ackWith([], true), true);
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
     expect(bodyOf(asked[0]).content).toContain('<@5>');
+  });
+
+  test('where the bot may not write, the command itself is answered: the reason for its person, the answer for all', async () => {
+    const closed = (): Error => apiError(403, 50_013);
+    const { chat, replies, asked, time } = setUp({ createMessage: [closed(), closed(), closed()] });
+    const said: string[] = [];
+    const reply = replies.open({ user: '5', channel: '42' }, ackWith(said), true);
+    const posted = await replies.within(reply, () => chat.post(HERE, CARD, 'a'));
+    expect(said).toEqual(['first: 🟠 Lockstep may not write in this channel.', 'to all: 🟢 prod is in step']);
+    await chat.post(HERE, CARD, 'b');
+    if (posted.kind === 'delivered') await chat.edit(HERE, posted.externalId, CARD);
+    expect(said.slice(2)).toEqual(['to all: 🟢 prod is in step', 'edit p2: 🟢 prod is in step']);
+    // Its token has died: the person is told directly.
+    time.advance(15 * 60_000);
+    expect(await chat.post(HERE, CARD, 'c')).toMatchObject({ kind: 'delivered' });
+    expect(asked.slice(-2).map((each) => each.slice(0, 2))).toEqual([
+      ['openDirect', '5'],
+      ['createMessage', 'dm-5'],
+    ]);
   });
 
   test('goes to the interaction whose command is being handled, not to the latest one', async () => {

@@ -12,12 +12,12 @@ import {
   askedWords,
   askForm,
   commandForm,
-  formLine,
+  formFields,
   readSubmitted,
   wantsForm,
 } from '../../../src/adapters/discord/forms.ts';
 import { addressOf, personOf } from '../../../src/adapters/discord/people.ts';
-import { defineCommand, option, requiredArgument } from '../../../src/app/registry.ts';
+import { defineCommand, option, requiredArgument } from '../../../src/app/call/registry.ts';
 import type { Action } from '../../../src/chat/message.ts';
 import { anyText } from './support/any-message.ts';
 
@@ -108,14 +108,18 @@ describe('forms', () => {
     });
   });
 
-  test('what was written becomes a line for the parser', () => {
+  test('what was written comes field by field, as it was written', () => {
     const fields = new Map<string, string | readonly string[]>([
       ['cluster', ['prod']],
       ['strategy', []],
       ['reason', 'after the refresh\n--strategy rollback'],
       ['dry-run', ['yes']],
     ]);
-    expect(formLine(recover, fields)).toBe('recover prod --reason="after the refresh --strategy rollback" --dry-run');
+    expect(formFields(recover, fields)).toEqual({
+      cluster: 'prod',
+      reason: 'after the refresh\n--strategy rollback',
+      'dry-run': true,
+    });
     expect(readSubmitted('form:recover')).toEqual({ kind: 'command', name: 'recover' });
   });
 

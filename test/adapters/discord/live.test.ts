@@ -3,8 +3,9 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { registerCommands } from '../../../src/adapters/discord/index.ts';
 import { NOTE_NAME } from '../../../src/adapters/discord/registration.ts';
-import type { Inbound } from '../../../src/app/inbound.ts';
-import type { ChatAdapter } from '../../../src/app/surface.ts';
+import { createTimers } from '../../../src/adapters/system/timers.ts';
+import type { Inbound } from '../../../src/app/door/inbound.ts';
+import type { ChatAdapter } from '../../../src/app/door/surface.ts';
 import { code, heading, message, table, text } from '../../../src/chat/build.ts';
 import type { Action } from '../../../src/chat/message.ts';
 import type { Rendered } from '../../../src/ports/chat.ts';
@@ -45,7 +46,7 @@ describe('over the real library', () => {
         deliveryId: sent.id,
         person: { platform: 'discord', id: ADA, displayName: 'ada', groups: [`discord:role:${APPROVERS}`] },
         address: { platform: 'discord', channel: OPS, user: null, thread: null },
-        body: { kind: 'line', text: 'status "prod; reboot"' },
+        body: { kind: 'fields', command: 'status', fields: { cluster: 'prod; reboot' } },
       },
     ]);
     expect(server.violations).toEqual([]);
@@ -123,7 +124,13 @@ describe('over the real library', () => {
     await server.submitModal(ADA, { cluster: 'prod', reason: 'after "the" refresh --dry-run' }).response;
     await handed(1);
     expect(inbound).toMatchObject([
-      { body: { kind: 'line', text: `recover prod --reason='after "the" refresh --dry-run'` } },
+      {
+        body: {
+          kind: 'fields',
+          command: 'recover',
+          fields: { cluster: 'prod', reason: 'after "the" refresh --dry-run' },
+        },
+      },
     ]);
     expect(server.violations).toEqual([]);
   });
@@ -144,6 +151,40 @@ describe('over the real library', () => {
       },
     });
     expect(server.violations).toEqual([]);
+  });
+  test('of a message that a bot made, of one that was forwarded, and of one with components, the words are kept', async () => {
+    const { server, inbound, handed } = await startLive();
+    const said = server.say(BEN, OPS, '');
+    const embed = {
+      title: 'InstancesDown',
+      url: 'https://grafana.example/a',
+      author: { name: 'Grafana' },
+      fields: [{ name: 'severity', value: 'critical', inline: true }],
+    };
+    const display = { type: 17, components: [{ type: 10, content: 'a text display' }] };
+    const snapshot = {
+      content: 'what was forwarded',
+      embeds: [],
+      attachments: [],
+      timestamp: new Date(0).toISOString(),
+    };
+    Object.assign(server.message(said) ?? {}, {
+      embeds: [embed],
+      components: [display],
+      snapshots: [
+        { message: { ...snapshot, edited_timestamp: null, type: 0, flags: 0, mentions: [], mention_roles: [] } },
+      ],
+    });
+    server.contextMenu(ADA, said, NOTE_NAME);
+    await handed(1);
+    const body = inbound[0]?.body;
+    expect(body?.kind === 'note' ? body.note.text.split('\n') : []).toEqual([
+      'Grafana',
+      'InstancesDown (https://grafana.example/a)',
+      'severity: critical',
+      'a text display',
+      'what was forwarded',
+    ]);
   });
 
   test('suggestions come from the app, and an error is an empty list', async () => {
@@ -212,9 +253,12 @@ describe('over the real library', () => {
   });
 
   test('after a dropped socket commands go on arriving', async () => {
-    const { server, handed } = await startLive();
+    const { server, chat, handed } = await startLive();
+    expect(chat.isUp()).toBe(true);
     server.gateway.drop();
+    await expect.poll(() => chat.isUp(), { interval: 1 }).toBe(false);
     await server.until(() => server.gateway.resumes() > 0);
+    await expect.poll(() => chat.isUp()).toBe(true);
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
     await handed(1);
   });
@@ -242,19 +286,60 @@ describe('over the real library', () => {
 
   test('start registers the commands once, and register finds nothing to do then', async () => {
     const { server } = await startLive();
-    const puts = () => server.world.calls.filter(({ route }) => route.startsWith('PUT ')).length;
-    expect(puts()).toBe(1);
+    const puts = () => server.world.calls.filter(({ route }) => /^POST .*\/commands$/.test(route)).length;
+    expect(puts()).toBe(2);
     const options = { token: server.token, guildId: server.guildId, rest: { api: server.apiUrl } };
     expect(await registerCommands({ ...options, commands: COMMANDS })).toEqual({
       ok: true,
       value: { synced: { kind: 'unchanged', commands: 2 }, twins: null },
     });
-    expect(puts()).toBe(1);
+    expect(puts()).toBe(2);
     const changed = COMMANDS.map((each) => ({ ...each, summary: `${each.summary} Now.` }));
     expect(await registerCommands({ ...options, commands: changed })).toMatchObject({
       ok: true,
       value: { synced: { kind: 'changed' } },
     });
-    expect(puts()).toBe(2);
+    expect(puts()).toBe(3);
   });
+});
+
+describe('what others have in the same application', () => {
+  test('stays, also an Activity, whose command Discord lets nobody leave out', async () => {
+    const { server } = await startLive({ start: false });
+    const theirs = [
+      { type: 4, name: 'launch', id: '1' },
+      { type: 1, name: 'deploy', description: 'Of another program', id: '2' },
+    ];
+    server.world.commands.set('global', theirs);
+    const options = { token: server.token, guildId: null, commands: COMMANDS, rest: { api: server.apiUrl } };
+    expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'changed' } } });
+    const names = server.world.commands.get('global')?.map(({ name }) => name);
+    expect(names).toEqual(['launch', 'deploy', 'lxd', NOTE_NAME]);
+    expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'unchanged' } } });
+  });
+});
+
+test('a packet that breaks the library costs that connection alone: a new one is made, and commands arrive', async () => {
+  const others = process.listeners('unhandledRejection');
+  process.removeAllListeners('unhandledRejection');
+  try {
+    const timers = createTimers();
+    const { server, chat, handed } = await startLive({
+      discord: {
+        timers: { sleep: (ms, signal) => timers.sleep(ms === 15_000 ? 50 : ms, signal) },
+      },
+    });
+    const thrown = new Promise((resolve) => {
+      process.once('unhandledRejection', resolve);
+    });
+    server.world.dispatch('INTERACTION_CREATE', { type: 2, data: null });
+    expect(chat.crashed?.(await thrown)).toBe(true);
+    expect(chat.crashed?.(new Error('of our own'))).toBe(false);
+    await server.until(() => server.gateway.identifies() === 2);
+    await server.until(() => server.gateway.count() === 1);
+    server.slash(ADA, OPS, 'status', { cluster: 'prod' });
+    await handed(1);
+  } finally {
+    for (const listener of others) process.on('unhandledRejection', listener);
+  }
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { NOTE_NAME, registrationJson, SLASH_NAME } from '../../../src/adapters/discord/registration.ts';
 import { differingCommands, syncCommands } from '../../../src/adapters/discord/sync.ts';
-import { argument, defineCommand, option, requiredArgument, type Command } from '../../../src/app/registry.ts';
+import { argument, defineCommand, option, requiredArgument, type Command } from '../../../src/app/call/registry.ts';
 
 interface Option {
   readonly type: number;
@@ -124,15 +124,18 @@ describe('comparison with what is registered', () => {
     expect(differingCommands(asAnswered(wanted), wanted)).toEqual([]);
   });
 
-  test('a changed help text, a missing and a foreign command are differences, by name', () => {
+  const names = (differing: readonly { readonly name: string }[]): readonly string[] =>
+    differing.map(({ name }) => name);
+
+  test('a changed help text and a missing command are differences; what another program registered is none', () => {
     const wanted = registrationJson(COMMANDS);
     const other = new SlashCommandBuilder().setName('old').setDescription('Old').toJSON();
     const changed = registrationJson(
       COMMANDS.map((each, at) => (at === 0 ? { ...each, summary: 'Other words' } : each)),
     );
-    expect(differingCommands(asAnswered(changed), wanted)).toEqual([SLASH_NAME]);
-    expect(differingCommands([...asAnswered(wanted), other], wanted)).toEqual(['old']);
-    expect(differingCommands([], wanted)).toEqual([SLASH_NAME, NOTE_NAME]);
+    expect(names(differingCommands(asAnswered(changed), wanted))).toEqual([SLASH_NAME]);
+    expect(differingCommands([...asAnswered(wanted), other], wanted)).toEqual([]);
+    expect(names(differingCommands([], wanted))).toEqual([SLASH_NAME, NOTE_NAME]);
   });
 
   test('puts only when something differs', async () => {
@@ -141,7 +144,7 @@ describe('comparison with what is registered', () => {
     let there: readonly object[] = [];
     const api = {
       commands: () => Promise.resolve(there as never),
-      putCommands: (...args: unknown[]) => {
+      putCommand: (...args: unknown[]) => {
         puts.push(args);
         there = asAnswered(wanted);
         return Promise.resolve();
@@ -153,6 +156,6 @@ describe('comparison with what is registered', () => {
       commands: 2,
     });
     expect(await syncCommands(api, '1', '2', wanted)).toEqual({ kind: 'unchanged', commands: 2 });
-    expect(puts).toEqual([['1', '2', wanted]]);
+    expect(puts).toEqual(wanted.map((command) => ['1', '2', command]));
   });
 });

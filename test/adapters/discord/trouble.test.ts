@@ -1,7 +1,11 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { failureOf } from '../../../src/adapters/discord/errors.ts';
+import { REFUSALS } from '../../../src/adapters/discord/refusals.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
 import type { Rendered } from '../../../src/ports/chat.ts';
+import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { ADA, BEN, closeAll, OPS, startLive } from './support/live.ts';
+import { apiError } from './support/stand-ins.ts';
 
 afterEach(closeAll);
 
@@ -38,11 +42,11 @@ describe('when Discord is in trouble', () => {
     expect(await chat.post(HERE, CARD, 'm1')).toMatchObject({ kind: 'retry' });
   });
 
-  test('a channel where the bot may not write is gone, and the doctor names what to allow', async () => {
+  test('a channel where the bot may not write waits for a permission, and the doctor names which', async () => {
     const { server, chat } = await startLive();
     server.permit(OPS, ['viewChannel', 'readMessageHistory']);
     expect(await chat.post(HERE, CARD, 'm1')).toMatchObject({
-      kind: 'gone',
+      kind: 'blocked',
       reason: expect.stringContaining('Send Messages') as string,
     });
     const channel = (await chat.check()).find(({ id }) => id === 'discord-channel');
@@ -76,6 +80,97 @@ describe('when Discord is in trouble', () => {
       kind: 'retry',
       reason: expect.stringContaining('DISCORD_BOT_TOKEN') as string,
     });
+  });
+
+  test('one 401 is not the end: the next request brings its token again', async () => {
+    const { server, chat } = await startLive();
+    server.fail(POST, { kind: 'error', status: 401, code: 0, message: '401: Unauthorized' });
+    expect(await chat.post(HERE, CARD, 'm1')).toMatchObject({
+      kind: 'retry',
+      reason: expect.stringContaining('token'),
+    });
+    expect(await chat.post(HERE, CARD, 'm1')).toMatchObject({ kind: 'delivered' });
+  });
+
+  test('an answer that was lost on the way is brought up to date: Discord returns what stood there', async () => {
+    const { server, chat } = await startLive();
+    const waiting = { ...CARD, message: message('prod waits for approval', 'warning', []) };
+    server.fail(POST, { kind: 'lost-answer' });
+    expect(await chat.post(HERE, waiting, 'm1')).toMatchObject({ kind: 'retry' });
+    expect(await chat.post(HERE, CARD, 'm1')).toMatchObject({ kind: 'delivered' });
+    expect(server.messages(OPS).map(({ content }) => content)).toEqual(['🟢 prod is in step']);
+  });
+
+  test('where the bot may not write, a command is answered all the same, with the reason', async () => {
+    const { server, handed } = await startLive({
+      handle: async ({ address }, discord) => void (await discord.post(address, CARD, 'm1')),
+    });
+    server.permit(OPS, ['viewChannel']);
+    server.slash(ADA, OPS, 'status', { cluster: 'prod' });
+    await handed(1);
+    const seen = (user: string): string => JSON.stringify(server.messages(OPS, { user }));
+    await server.until(() => seen(BEN).includes('prod is in step'));
+    expect(seen(ADA)).toContain('Send Messages');
+    expect(seen(BEN)).not.toContain('Send Messages');
+    expect(server.violations).toEqual([]);
+  });
+
+  test('whatever Discord refuses in a channel, whoever asked there is told, with the reason', async () => {
+    const outcomes: string[] = [];
+    const { server, handed } = await startLive({
+      handle: async ({ address, deliveryId }, discord) => {
+        const { kind } = await discord.post(address, CARD, deliveryId);
+        outcomes.push(kind);
+        server.world.signal.changed();
+      },
+    });
+    const codes = [...DISCORD_CODES, 999_999];
+    for (const [at, code] of codes.entries()) {
+      const failure = failureOf(apiError(400, code), { what: 'post', channel: OPS, thread: null });
+      const passes = REFUSALS.get(code)?.kind === 'retry';
+      server.fail(POST, { kind: 'error', status: 400, code, message: 'As Discord says' }, 3);
+      const before = server.world.messages.length;
+      server.slash(ADA, OPS, 'status', { cluster: 'prod' });
+      await handed(at + 1);
+      await server.until(() => outcomes.length === at + 1);
+      server.fail(POST, { kind: 'error', status: 400, code, message: '' }, 0);
+      expect(outcomes[at], String(code)).toBe(passes ? 'retry' : 'delivered');
+      const told = JSON.stringify(server.world.messages.slice(before).map(({ content, embeds }) => [content, embeds]));
+      if (!passes) expect(told, String(code)).toContain('prod is in step');
+      if (!passes) expect(told, String(code)).toContain(failure.reason.slice(0, 15));
+    }
+  });
+
+  test('without Attach Files the words arrive, and say what is missing and why', async () => {
+    const { server, chat } = await startLive();
+    server.permit(OPS, ['viewChannel', 'sendMessages', 'embedLinks', 'readMessageHistory']);
+    const file = { name: 'timeline.md', mime: 'text/markdown', bytes: new TextEncoder().encode('# prod') };
+    expect(await chat.post(HERE, { ...CARD, files: [file] }, 'm1')).toMatchObject({ kind: 'delivered' });
+    expect(JSON.stringify(server.messages(OPS))).toMatch(/Left out: timeline.*Attach Files/);
+  });
+
+  test('an upload has time by its size', async () => {
+    const { server, chat } = await startLive();
+    const limits = vi.spyOn(AbortSignal, 'timeout');
+    try {
+      const file = { name: 'timeline.png', mime: 'image/png', bytes: new Uint8Array(4_000_000) };
+      expect(await chat.post(HERE, { ...CARD, files: [file] }, 'm1')).toMatchObject({ kind: 'delivered' });
+      expect(Math.max(...limits.mock.calls.map(([ms]) => ms))).toBeGreaterThan(60_000);
+      expect(server.messages(OPS)[0]?.files).toHaveLength(1);
+    } finally {
+      limits.mockRestore();
+    }
+  });
+
+  test('a root that a moderator deletes before its thread begins leaves the plan in the channel, with its button', async () => {
+    const { server, chat } = await startLive();
+    const root = await chat.post(HERE, CARD, 'm1');
+    const thread = root.kind === 'delivered' ? root.externalId : '';
+    server.deleteMessage({ channel: OPS, id: thread });
+    const actions = [{ label: 'Approve', style: 'primary', token: 'T', confirm: null } as const];
+    const plan = { ...CARD, message: { ...message('A recovery waits', 'warning', []), actions } };
+    expect(await chat.post({ ...HERE, thread }, plan, 'm2')).toMatchObject({ kind: 'delivered' });
+    expect(JSON.stringify(server.messages(OPS))).toContain('Approve');
   });
 
   test('where threads may not be made the explanation goes under the card in the channel', async () => {

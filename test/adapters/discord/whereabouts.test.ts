@@ -32,8 +32,18 @@ describe('whose server it is', () => {
     expect([whereabouts.acceptsGuild('900'), whereabouts.acceptsGuild('901')]).toEqual([true, false]);
   });
 
-  test('any, where no channel is configured', () => {
-    expect(createWhereabouts({ ...createFakeApi(), guildId: null, channels: [] }).acceptsGuild('900')).toBe(true);
+  test('also that of a channel that is configured since a reload', () => {
+    const now = [...channels];
+    const whereabouts = createWhereabouts({ ...createFakeApi(), guildId: null, channels: now });
+    whereabouts.attach(cacheOf([{ id: '43', guildId: '901' }]));
+    expect(whereabouts.acceptsGuild('901')).toBe(false);
+    now.push({ cluster: 'stage', channel: '43' });
+    expect(whereabouts.acceptsGuild('901')).toBe(true);
+  });
+
+  test('none, where neither a server nor a channel is configured', () => {
+    const whereabouts = createWhereabouts({ ...createFakeApi(), guildId: null, channels: [] });
+    expect(whereabouts.acceptsGuild('900')).toBe(false);
   });
 });
 

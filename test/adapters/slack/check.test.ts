@@ -1,9 +1,9 @@
 /** `doctor` for Slack: what is missing, and what to click. */
 import { afterEach, expect, test } from 'vitest';
 import { SCOPES } from '../../../src/adapters/slack/registration.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { startTalk, type TalkOptions } from './support.ts';
+import { freePort, startTalk, type TalkOptions } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -15,9 +15,10 @@ async function checks(
   before: (server: Awaited<ReturnType<typeof startTalk>>['server']) => void = () => undefined,
 ) {
   const talk = await startTalk(cleanup, options);
+  talk.server.addGroup('S1', 'oncall', ['U1', 'U2']);
   before(talk.server);
   const all = await talk.chat.check();
-  return all.map(({ id, state, next }) => ({ id, state, next }));
+  return all;
 }
 
 const PROD: ClusterConfig = {
@@ -35,7 +36,7 @@ test('a complete app is in order', async () => {
 test('a missing scope is named with what to click and what it costs', async () => {
   const all = await checks({ clusters: [PROD], server: { scopes: ['commands', 'chat:write', 'channels:read'] } });
   const groups = all.find(({ id }) => id === 'slack-scope-usergroups:read');
-  expect(groups).toMatchObject({ state: 'fail', next: expect.stringContaining('Reinstall') });
+  expect(groups).toMatchObject({ state: 'fail', next: expect.stringContaining('add usergroups:read') });
   expect(all.find(({ id }) => id === 'slack-scope-files:write')?.state).toBe('warn');
 });
 
@@ -62,4 +63,46 @@ test('with exactly the scopes of the manifest everything is looked at', async ()
 test('a revoked token fails first and names the place of a new one', async () => {
   const all = await checks({ clusters: [PROD] }, (server) => server.revokeToken());
   expect(all[0]).toMatchObject({ id: 'slack-token', state: 'fail', next: expect.stringContaining('SLACK_BOT_TOKEN') });
+});
+
+test('a group that has rights is asked for, and says how many people have them', async () => {
+  const all = await checks({ clusters: [PROD] });
+  expect(all.find(({ id }) => id === 'slack-group')).toMatchObject({ state: 'ok', target: 'S1, 2 members' });
+});
+
+test.each([
+  ['a misspelled id', (server) => server.world.groups.clear(), /no user group with that id/],
+  ['an empty group', (server) => server.addGroup('S1', 'oncall', []), /has no members/],
+  [
+    'a free workspace',
+    (server) => server.fail('usergroups.users.list', { kind: 'error', error: 'plan_upgrade_required' }, 100),
+    /paid plan/,
+  ],
+])('%s in a role is a failure: nobody could approve', async (_, before, words) => {
+  const all = await checks({ clusters: [PROD] }, before);
+  expect(all.find(({ id }) => id === 'slack-group')).toMatchObject({
+    state: 'fail',
+    next: expect.stringMatching(words),
+  });
+});
+
+test.each([
+  ['socket', 0, 'ok'],
+  ['socket', 6 * 60_000, 'warn'],
+  ['socket', -20 * 60_000, 'warn'],
+  ['http', 6 * 60_000, 'fail'],
+  ['http', -20 * 60_000, 'warn'],
+])('by %s, with a clock that is %i ms ahead, the clock is: %s', async (mode, ahead, state) => {
+  const port = mode === 'http' ? await freePort() : 0;
+  const all = await checks({ clusters: [PROD], mode, port, ahead });
+  const clock = all.find(({ id }) => id === 'slack-clock');
+  expect(clock?.state).toBe(state);
+  if (state === 'fail') expect(clock?.next).toMatch(/36\d s ahead of Slack’s.*refused.*timedatectl/);
+});
+
+test('however many scopes are missing, the app is installed anew once', async () => {
+  const all = await checks({ clusters: [PROD], server: { scopes: ['commands'] } });
+  const missing = all.filter(({ id, state }) => id.startsWith('slack-scope-') && state !== 'ok');
+  expect(missing).toHaveLength(6);
+  expect(missing.filter(({ next }) => next?.includes('Reinstall'))).toEqual(missing.slice(-1));
 });

@@ -1,6 +1,10 @@
 /** Posting, editing and every other way to tell people, over the strict server. */
-import { afterEach, describe, expect, test } from 'vitest';
+import { webApi } from '@slack/bolt';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { failureOf } from '../../../src/adapters/slack/errors.ts';
+import { REFUSALS } from '../../../src/adapters/slack/refusals.ts';
 import type { Address, Rendered } from '../../../src/ports/chat.ts';
+import { SLACK_CODES } from '../../support/slack/codes.ts';
 import { say, startTalk, type Talk, type TalkOptions } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
@@ -45,11 +49,60 @@ test('a card is posted, edited in place, and posted once for a nonce', async () 
   expect(talk.server.violations).toEqual([]);
 });
 
+test('a card whose answer was lost on the way is posted once, and says what it says by then', async () => {
+  const talk = await start();
+  talk.server.fail('chat.postMessage', { kind: 'lost-answer' });
+  const waiting: Rendered = { message: say('prod waits for approval'), data: null };
+  expect(await talk.chat.post(CHANNEL, waiting, 'n1')).toMatchObject({ kind: 'retry' });
+  const ts = await post(talk, CHANNEL, CARD, 'n1');
+  expect(talk.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: in step' }]);
+  const edits = () => talk.server.world.calls.filter(({ method }) => method === 'chat.update').length;
+  expect(edits()).toBe(1);
+  await post(talk, CHANNEL, CARD, 'n2');
+  expect([talk.server.messages('C1').length, edits()]).toEqual([2, 1]);
+});
+
+test('a card that somebody deleted before its post was tried again is posted anew', async () => {
+  const talk = await start();
+  talk.server.fail('chat.postMessage', { kind: 'lost-answer' });
+  await talk.chat.post(CHANNEL, CARD, 'n1');
+  talk.server.deleteMessage({ channel: 'C1', ts: talk.server.messages('C1')[0]?.ts ?? '' });
+  const ts = await post(talk);
+  expect(talk.server.messages('C1')).toMatchObject([{ ts }]);
+});
+
+test('a card calls exactly those that it is told to, and an edit calls nobody', async () => {
+  const talk = await start();
+  const rendered = { ...CARD, calls: ['slack:group:S1', 'slack:U2', 'discord:8'] };
+  const ts = await post(talk, CHANNEL, rendered);
+  const shown = () => JSON.stringify(talk.server.messages('C1')[0]?.blocks);
+  expect(shown()).toContain('"<!subteam^S1> <@U2>"');
+  await talk.chat.edit(CHANNEL, ts, rendered);
+  expect(shown()).not.toContain('<!subteam');
+});
+
 test('an answer for one person is seen by that person alone', async () => {
   const talk = await start();
   await post(talk, { ...CHANNEL, user: 'U1' });
   expect(talk.server.messages('C1', { user: 'U2' })).toEqual([]);
   expect(talk.server.messages('C1', { user: 'U1' })).toHaveLength(1);
+});
+
+test('an answer for one person stands in a thread only where the person was seen in it, since Slack shows it nowhere else', async () => {
+  const talk = await start();
+  const root = await post(talk);
+  const privately = { ...CHANNEL, user: 'U1', thread: root };
+  const places = (): unknown => talk.server.messages('C1', { user: 'U1' }).map(({ thread }) => thread);
+  await post(talk, privately, CARD, 'n2');
+  talk.server.say('U2', 'C1', 'look here', root);
+  const heard = new Promise<void>((resolve) => {
+    talk.onInbound = () => Promise.resolve(resolve());
+  });
+  talk.server.mention('U1', 'C1', 'approve', root);
+  await heard;
+  await post(talk, privately, CARD, 'n3');
+  expect(places()).toEqual([null, null, root, root, root]);
+  expect(talk.server.violations).toEqual([]);
 });
 
 test('where the bot is not a member, the command itself is answered, and says how to invite the bot', async () => {
@@ -71,18 +124,76 @@ test('a private answer reaches its person where the bot is not a member', async 
   expect(talk.server.messages('C1', { user: 'U2' })).toHaveLength(0);
 });
 
-test('without another way, a channel where the bot may not write is gone, and says what to do', async () => {
+test('without another way, a channel where the bot may not write waits for an invitation, and says so', async () => {
   const talk = await start();
   talk.server.removeBot('C1');
   const delivery = await talk.chat.post(CHANNEL, CARD, 'n1');
-  expect(delivery).toMatchObject({ kind: 'gone', reason: expect.stringContaining('/invite') });
+  expect(delivery).toMatchObject({ kind: 'blocked', reason: expect.stringContaining('/invite') });
+  talk.server.invite('C1');
+  expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'delivered' });
 });
 
-test('a card whose thread is gone goes to the channel', async () => {
+test('where the bot is not a member no use of the command’s own answer goes to progress, and the last words come directly', async () => {
   const talk = await start();
-  talk.server.fail('chat.postMessage', { kind: 'error', error: 'thread_not_found' });
-  const ts = await post(talk, { ...CHANNEL, thread: '1.1' });
-  expect(talk.server.message({ channel: 'C1', ts })?.thread ?? null).toBeNull();
+  talk.server.allowMentions('<#C1>');
+  talk.server.removeBot('C1');
+  await typed(talk, 'U1');
+  const progress: Rendered = { message: say('prod: asking 8 members…'), data: null, interim: true };
+  for (const nonce of ['p1', 'p2'])
+    expect(await talk.chat.post(CHANNEL, progress, nonce)).toMatchObject({ kind: 'blocked' });
+  for (let at = 1; at <= 6; at += 1) await post(talk, CHANNEL, { message: say(`answer ${at}`), data: null }, `a${at}`);
+  expect(talk.server.messages('C1').map(({ text }) => text)).toEqual([1, 2, 3, 4, 5].map((at) => `🔵 answer ${at}`));
+  const [direct] = [...talk.server.world.channels.values()].filter(({ im }) => im);
+  expect(JSON.stringify(talk.server.messages(direct?.id ?? ''))).toMatch(/answer 6.*can’t write in <#C1>/);
+  expect(talk.server.violations).toEqual([]);
+});
+
+test('an answer that came through the command becomes a card of the channel once the bot is invited', async () => {
+  const talk = await start();
+  talk.server.removeBot('C1');
+  await typed(talk, 'U1');
+  const once = await post(talk);
+  const running: Rendered = { ...CARD, interim: true };
+  expect(await talk.chat.edit(CHANNEL, once, running)).toMatchObject({ kind: 'blocked' });
+  talk.server.invite('C1');
+  const edited = await talk.chat.edit(CHANNEL, once, running);
+  const ts = edited.kind === 'delivered' ? edited.externalId : '';
+  expect(await talk.chat.edit(CHANNEL, ts, CARD)).toEqual(edited);
+  expect(talk.server.messages('C1')).toHaveLength(2);
+});
+
+test('an answer through the command stands in the thread that it was asked in', async () => {
+  const talk = await start();
+  const root = await post(talk);
+  talk.server.removeBot('C1');
+  await typed(talk, 'U1');
+  await post(talk, { ...CHANNEL, thread: root }, CARD, 'n2');
+  expect(talk.server.messages('C1', { thread: root })).toHaveLength(1);
+});
+
+test.each(['thread_not_found', 'restricted_action_non_threadable_channel', 'restricted_action_thread_locked'])(
+  'a card whose thread takes nothing (%s) goes to the channel',
+  async (error) => {
+    const talk = await start();
+    talk.server.fail('chat.postMessage', { kind: 'error', error });
+    const ts = await post(talk, { ...CHANNEL, thread: '1.1' });
+    expect(talk.server.message({ channel: 'C1', ts })?.thread ?? null).toBeNull();
+  },
+);
+
+test('a reply to a deleted message stands in the channel, and its files below it', async () => {
+  const talk = await start();
+  const root = await post(talk);
+  talk.server.deleteMessage({ channel: 'C1', ts: root });
+  const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(3) }];
+  const ts = await post(talk, { ...CHANNEL, thread: root }, { ...CARD, files }, 'n2');
+  expect([...talk.server.world.files.values()]).toMatchObject([{ shared: { channel: 'C1', thread: ts } }]);
+  expect(talk.lines.map(({ message }) => message)).toContain('a thread is gone; its message stands in the channel');
+});
+
+test('a card has an address for browsers', async () => {
+  const talk = await start();
+  expect(await talk.chat.linkTo?.(CHANNEL, await post(talk))).toMatch(/^https:.*\/archives\/C1\/p\d+$/);
 });
 
 test('an edit of a deleted message is gone', async () => {
@@ -90,6 +201,28 @@ test('an edit of a deleted message is gone', async () => {
   const ts = await post(talk);
   talk.server.deleteMessage({ channel: 'C1', ts });
   expect(await talk.chat.edit(CHANNEL, ts, CARD)).toMatchObject({ kind: 'gone', reason: 'The message was deleted.' });
+});
+
+test('whatever Slack refuses in a channel, whoever asked there is told, with the reason', async () => {
+  const talk = await start();
+  const codes = [...new Set([...(SLACK_CODES['chat.postMessage'] ?? []), 'a_new_word'])];
+  for (const [at, error] of codes.entries()) {
+    const { reason } = failureOf(new webApi.WebAPIPlatformError({ ok: false, error }));
+    await typed(talk, 'U1');
+    talk.server.fail('chat.postMessage', { kind: 'error', error }, 3);
+    const before = talk.server.messages('C1').length;
+    const delivery = await talk.chat.post(CHANNEL, CARD, `n${at}`);
+    talk.server.fail('chat.postMessage', { kind: 'error', error }, 0);
+    if (REFUSALS.get(error)?.kind === 'retry') {
+      expect(delivery, error).toMatchObject({ kind: 'retry' });
+    } else {
+      expect(delivery, error).toMatchObject({ kind: 'delivered' });
+      const [told] = talk.server.messages('C1').slice(before);
+      const words = JSON.stringify(told?.blocks);
+      const isAbsent = error === 'not_in_channel' || error === 'channel_not_found';
+      expect(words, error).toContain(isAbsent ? '/invite @lockstep' : reason.slice(0, 15));
+    }
+  }
 });
 
 describe('what Slack answers', () => {
@@ -106,18 +239,29 @@ describe('what Slack answers', () => {
     expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry', afterMs: 7000 });
   });
 
+  test('a method that Slack wants left alone is not called meanwhile, for whatever card', async () => {
+    const talk = await start();
+    const ts = await post(talk);
+    talk.server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 30 });
+    const calls = talk.server.world.calls.length;
+    for (let card = 0; card < 8; card += 1) {
+      expect(await talk.chat.post(CHANNEL, CARD, `c${card}`)).toMatchObject({ kind: 'retry', afterMs: 30_000 });
+    }
+    expect(talk.server.world.calls).toHaveLength(calls);
+    expect(await talk.chat.edit(CHANNEL, ts, CARD)).toMatchObject({ kind: 'delivered' });
+  });
+
   test('a server error is tried again', async () => {
     const talk = await start();
     talk.server.fail('chat.postMessage', { kind: 'status', status: 503 });
     expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry' });
   });
 
-  test('a refused token is tried again after a while, and names where to get one', async () => {
+  test('a refused token waits for another one, and names where to get it', async () => {
     const talk = await start();
     talk.server.revokeToken();
     expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({
-      kind: 'retry',
-      afterMs: 60_000,
+      kind: 'blocked',
       reason: expect.stringContaining('SLACK_BOT_TOKEN'),
     });
   });
@@ -131,6 +275,18 @@ describe('files', () => {
     await post(talk, CHANNEL, { ...CARD, files: [file] });
     expect(JSON.stringify([...talk.server.world.files.values()])).toContain('timeline.md');
     expect(talk.server.violations).toEqual([]);
+  });
+
+  test('have time by their size: one request brings all of it', async () => {
+    const limits = vi.spyOn(AbortSignal, 'timeout');
+    try {
+      const talk = await start();
+      limits.mockClear();
+      await post(talk, CHANNEL, { ...CARD, files: [{ ...file, bytes: new Uint8Array(4_000_000) }] });
+      expect(Math.max(...limits.mock.calls.map(([ms]) => ms))).toBeGreaterThan(60_000);
+    } finally {
+      limits.mockRestore();
+    }
   });
 
   test('that can’t be sent are named in the thread, with the scope', async () => {

@@ -2,33 +2,57 @@
 import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
 import { failureOf } from '../../../src/adapters/slack/errors.ts';
+import { SLACK_CODES } from '../../support/slack/codes.ts';
 
 const refused = (error: string, more: object = {}): unknown =>
   new webApi.WebAPIPlatformError({ ok: false, error, ...more });
 
 test.each([
-  ['channel_not_found', /invite/],
-  ['not_in_channel', /invite/],
-  ['is_archived', /unarchive/],
-  ['message_not_found', /deleted/],
-  ['restricted_action', /admin/],
-  ['some_new_word', /some_new_word/],
-])('%s is gone, with a reason', (code, reason) => {
-  expect(failureOf(refused(code))).toMatchObject({ kind: 'gone', code, reason: expect.stringMatching(reason) });
+  ['blocked', 'channel_not_found', /invite/],
+  ['blocked', 'not_in_channel', /invite/],
+  ['blocked', 'is_archived', /unarchive/],
+  ['blocked', 'is_inactive', /unarchive/],
+  ['blocked', 'restricted_action', /admin/],
+  ['blocked', 'restricted_action_read_only_channel', /Posting permissions/],
+  ['blocked', 'restricted_action_thread_only_channel', /replies alone/],
+  ['blocked', 'restricted_action_non_threadable_channel', /no replies in threads/],
+  ['blocked', 'restricted_action_thread_locked', /locked/],
+  ['blocked', 'invalid_auth', /SLACK_BOT_TOKEN/],
+  ['gone', 'message_not_found', /deleted/],
+  ['retry', 'update_failed', /tried again/],
+  ['retry', 'external_channel_migrating', /moving/],
+  ['retry', 'internal_error', /tried again/],
+  ['retry', 'ratelimited', /tried again/],
+  ['retry', 'some_new_word', /some_new_word.*tried again/],
+])('%s: %s, with a reason', (kind, code, reason) => {
+  expect(failureOf(refused(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
+});
+
+test('no word of Slack’s own lists is final but for what was deleted or can’t be changed, and each has its sentence', () => {
+  const codes = [...new Set(Object.values(SLACK_CODES).flat())];
+  const failures = codes.map((code) => [code, failureOf(refused(code))] as const);
+  const final = failures.filter(([, { kind }]) => kind === 'gone').map(([code]) => code);
+  expect(final.toSorted()).toEqual([
+    'block_mismatch',
+    'cannot_reply_to_message',
+    'cant_update_message',
+    'edit_window_closed',
+    'exchanged_trigger_id',
+    'expired_trigger_id',
+    'file_deleted',
+    'file_is_deleted',
+    'file_not_found',
+    'invalid_trigger_id',
+    'message_not_found',
+    'missing_file_data',
+  ]);
+  for (const [code, { reason }] of failures) expect(reason, code).toMatch(/^[A-Z][^{}]{15,}/);
 });
 
 test('a missing scope is named, with what to click', () => {
   const { kind, reason } = failureOf(refused('missing_scope', { needed: 'files:write', provided: 'commands' }));
-  expect(kind).toBe('gone');
+  expect(kind).toBe('blocked');
   expect(reason).toContain('the scope files:write. At "OAuth & Permissions"');
-});
-
-test.each(['invalid_auth', 'account_inactive', 'token_revoked'])('%s waits a minute for a new token', (code) => {
-  expect(failureOf(refused(code))).toMatchObject({ kind: 'retry', afterMs: 60_000 });
-});
-
-test.each(['internal_error', 'fatal_error', 'ratelimited'])('%s is tried again', (code) => {
-  expect(failureOf(refused(code)).kind).toBe('retry');
 });
 
 test('a rate limit waits as long as Slack says, and at least a second', () => {
@@ -36,9 +60,15 @@ test('a rate limit waits as long as Slack says, and at least a second', () => {
   expect(failureOf(new webApi.WebAPIRateLimitedError(0))).toMatchObject({ kind: 'retry', afterMs: 1_000 });
 });
 
-test('an HTTP status below 500 stays, one above passes', () => {
-  expect(failureOf(new webApi.WebAPIHTTPError(503, 'busy', {})).kind).toBe('retry');
-  expect(failureOf(new webApi.WebAPIHTTPError(404, 'not found', {})).kind).toBe('gone');
+test.each([503, 403, 404, 407, 408])('HTTP status %i is not Slack’s last word: it is tried again', (status) => {
+  const { kind, reason } = failureOf(new webApi.WebAPIHTTPError(status, 'no', {}));
+  expect(kind).toBe('retry');
+  expect(reason).toContain(status < 500 ? 'a proxy perhaps' : '503');
+});
+
+test('a web page in place of an answer is not Slack’s word either', () => {
+  const failure = failureOf(refused('<!doctype html><title>Sign in</title>'));
+  expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringContaining('not Slack, a proxy perhaps') });
 });
 
 test('an unreachable Slack names the innermost cause', () => {
@@ -48,5 +78,5 @@ test('an unreachable Slack names the innermost cause', () => {
 });
 
 test('words of Slack’s are shown, not acted on', () => {
-  expect(failureOf(refused('\u001b[31m\u202e')).reason).toBe('Slack refuses it: ␛[31m<U+202E>.');
+  expect(failureOf(refused('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
 });

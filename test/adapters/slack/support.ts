@@ -1,13 +1,14 @@
 /** A Slack chat over the strict test server, and an app whose answers a test gives. */
+import { createServer } from 'node:net';
 import { createSlackChat } from '../../../src/adapters/slack/index.ts';
 import type { Receive } from '../../../src/adapters/slack/connect.ts';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
-import type { Inbound } from '../../../src/app/inbound.ts';
-import { defineCommand, option, requiredArgument } from '../../../src/app/registry.ts';
-import type { ChatAdapter, Surface } from '../../../src/app/surface.ts';
+import type { Inbound } from '../../../src/app/door/inbound.ts';
+import { defineCommand, option, requiredArgument } from '../../../src/app/call/registry.ts';
+import type { ChatAdapter, Surface } from '../../../src/app/door/surface.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import type { Log, LogFields } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer, type SlackServerOptions } from '../../support/slack/server.ts';
 
@@ -55,6 +56,9 @@ export interface TalkOptions {
   readonly clusters?: readonly ClusterConfig[];
   readonly port?: number;
   readonly home?: Message;
+  /** How far the host's clock is ahead, in ms. */
+  readonly ahead?: number;
+  readonly readinessMs?: number;
 }
 
 export const HOME: Message = { summary: 'prod: in step', tone: 'good', blocks: [], actions: [] };
@@ -72,15 +76,16 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
       : { kind: 'socket', appToken: server.appToken };
   if (options.mode === 'http') server.use({ kind: 'http', url: `http://127.0.0.1:${port}/slack/events` });
   const lines: Logged[] = [];
+  const clock = createClock();
   const chat = createSlackChat({
     botToken: server.botToken,
     receive,
     clusters: options.clusters ?? [],
-    clock: createClock(),
+    clock: { ...clock, nowMs: () => clock.nowMs() + (options.ahead ?? 0) },
     timers: createTimers(),
     log: createMemoryLog(lines),
     apiUrl: server.apiUrl,
-    readinessMs: 5_000,
+    readinessMs: options.readinessMs ?? 5_000,
   });
   cleanup.push(() => chat.stop());
   const talk: Talk = { server, chat, inbounds: [], lines, onInbound: () => Promise.resolve() };
@@ -103,4 +108,16 @@ function surfaceOf(talk: Talk, home: Message): Surface {
 
 export function say(summary: string, more: Partial<Message> = {}): Message {
   return { summary, tone: 'info', blocks: [{ kind: 'heading', text: summary }], actions: [], ...more };
+}
+
+export async function freePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve);
+  });
+  const address = server.address();
+  await new Promise((resolve) => {
+    server.close(resolve);
+  });
+  return typeof address === 'object' && address !== null ? address.port : 0;
 }

@@ -1,26 +1,15 @@
 /** The real SDK over the strict server: what people do reaches the app once, and answers reach people. */
-import { createServer } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Inbound } from '../../../src/app/inbound.ts';
+import type { Inbound } from '../../../src/app/door/inbound.ts';
 import { SHORTCUT } from '../../../src/adapters/slack/registration.ts';
-import { HOME, say, startTalk, type Talk } from './support.ts';
+import { homeMessage } from '../../../src/chat/views/home.ts';
+import { aCluster } from '../../support/cluster.ts';
+import { freePort, HOME, say, startTalk, type Talk } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
   for (const close of cleanup.splice(0).toReversed()) await close();
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
-  const address = server.address();
-  await new Promise((resolve) => {
-    server.close(resolve);
-  });
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
 
 /** The next delivery that the app gets, after `act`. */
 async function heard(talk: Talk, act: () => unknown): Promise<Inbound> {
@@ -64,7 +53,7 @@ describe.each(['socket', 'http'] as const)('over %s', (mode) => {
       const click = talk.server.click('U2', { channel: 'C1', ts }, 'Approve', 'confirm');
       expect(JSON.stringify(click)).toContain('Really?');
     });
-    expect(inbound.body).toEqual({ kind: 'press', token: 't-1' });
+    expect(inbound.body).toMatchObject({ kind: 'press', token: 't-1' });
     expect(inbound.address.thread).toBeNull();
     expect(talk.server.violations).toEqual([]);
   });
@@ -102,7 +91,7 @@ test('a delivery that comes twice has the same id', async () => {
   expect(new Set(talk.inbounds.map(({ deliveryId }) => deliveryId)).size).toBe(1);
 });
 
-test('a command with a form opens it once, and its submission becomes one quoted line', async () => {
+test('a command with a form opens it once, and its submission comes field by field', async () => {
   const talk = await startTalk(cleanup);
   talk.server.deliverTimes(2);
   talk.server.command('U1', 'C1', 'recover');
@@ -111,8 +100,9 @@ test('a command with a form opens it once, and its submission becomes one quoted
     talk.server.submitView('U1', { Cluster: 'prod', Strategy: 'two', Reason: 'the "big" one --now' }),
   );
   expect(inbound.body).toEqual({
-    kind: 'line',
-    text: `recover prod --strategy=two --reason='the "big" one --now'`,
+    kind: 'fields',
+    command: 'recover',
+    fields: { cluster: 'prod', strategy: 'two', reason: 'the "big" one --now' },
   });
   expect(talk.server.world.views).toHaveLength(1);
   expect(inbound.address.channel).toBe('C1');
@@ -133,7 +123,7 @@ test('the shortcut hands the message over with its author, time and link', async
   const talk = await startTalk(cleanup);
   const said = talk.server.say('U2', 'C1', 'm1 is &lt;slow&gt;');
   const inbound = await heard(talk, () => talk.server.shortcut('U1', said, SHORTCUT));
-  expect(inbound.body).toMatchObject({ kind: 'note', note: { text: 'm1 is <slow>', author: 'U2' } });
+  expect(inbound.body).toMatchObject({ kind: 'note', note: { text: 'm1 is <slow>', author: 'ben' } });
   expect(inbound.address.thread).toBe(said.ts);
   expect(JSON.stringify(inbound.body)).toContain('https://');
 });
@@ -153,7 +143,7 @@ test('a button on the home page is answered in the conversation with the app, an
   talk.server.openHome('U1');
   await talk.server.until(() => talk.server.world.calls.some(({ method }) => method === 'views.publish'));
   const inbound = await heard(talk, () => talk.server.clickHome('U1', 'Approve'));
-  expect(inbound.body).toEqual({ kind: 'press', token: 't-1' });
+  expect(inbound.body).toMatchObject({ kind: 'press', token: 't-1' });
   expect(inbound.address).toMatchObject({ channel: 'U1', thread: null });
   const published = (): number => talk.server.world.calls.filter(({ method }) => method === 'views.publish').length;
   await talk.server.until(() => published() === 2);
@@ -175,4 +165,81 @@ test('a dropped socket is opened again, and the next command arrives', async () 
     const inbound = await heard(talk, () => talk.server.command('U1', 'C1', `status ${round}`));
     expect(inbound.body).toEqual({ kind: 'line', text: `status ${round}` });
   }
+});
+
+test('a form opens whatever Slack says of user groups, since it has 3 s', async () => {
+  const clusters = [aCluster({ roles: { viewers: ['slack:group:S1'] } })];
+  const talk = await startTalk(cleanup, { clusters });
+  let answer: () => void = () => undefined;
+  const until = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  talk.server.fail('usergroups.users.list', { kind: 'slow', until }, 100);
+  talk.server.command('U1', 'C1', 'recover');
+  await talk.server.until(() => talk.server.world.views.length === 1);
+  answer();
+});
+
+test('people of another workspace are guests, however they ask', async () => {
+  const talk = await startTalk(cleanup);
+  talk.server.addUser('U9', 'mallory', 'T9OTHER');
+  const ts = await postCard(talk, { actions: [{ ...BUTTON, label: 'Approve' }] });
+  const said = talk.server.say('U9', 'C1', 'it is slow');
+  for (const act of [
+    (who: string) => talk.server.command(who, 'C1', 'status prod'),
+    (who: string) => talk.server.mention(who, 'C1', 'status prod'),
+    (who: string) => talk.server.click(who, { channel: 'C1', ts }, 'Approve'),
+    (who: string) => talk.server.shortcut(who, said, SHORTCUT),
+  ]) {
+    expect((await heard(talk, () => act('U9'))).person.isGuest).toBe(true);
+    expect((await heard(talk, () => act('U1'))).person.isGuest).toBeUndefined();
+  }
+});
+
+test('an app that is taken out of the workspace says so in the log, with the next step', async () => {
+  const talk = await startTalk(cleanup);
+  await talk.server.uninstall().ack;
+  expect(talk.lines.at(-1)).toMatchObject({
+    level: 'error',
+    fields: { next: expect.stringContaining('install it again') },
+  });
+});
+
+test('a page of thirty clusters in trouble is shown whole', async () => {
+  const clusters = Array.from({ length: 30 }, (_, at) => ({
+    name: `cluster-${at}`,
+    description: null,
+    memory: { at: 0, states: { m1: 'serving', m2: at % 2 === 0 ? 'serving' : 'crash-looping' } },
+    titles: [`finding one of ${at}, ${'which takes a few words more '.repeat(3)}`, `finding two of ${at}`],
+  }));
+  const talk = await startTalk(cleanup, { home: homeMessage({ now: 60_000, clusters, incidents: [], runs: [] }) });
+  talk.server.openHome('U1');
+  await talk.server.until(() => talk.server.world.views.length > 0);
+  const shown = JSON.stringify(talk.server.world.views[0]?.view);
+  for (const { name, titles } of clusters) {
+    for (const words of [name, ...titles]) expect(shown).toContain(words.trim());
+  }
+  expect(shown).not.toContain('Not shown here');
+  expect(shown.indexOf('cluster-29')).toBeLessThan(shown.indexOf('cluster-0*'));
+  expect(talk.server.violations).toEqual([]);
+});
+
+test('why a click was refused is said where it was, and kept in the conversation with the app', async () => {
+  const talk = await startTalk(cleanup);
+  const ts = await postCard(talk, { actions: [{ ...BUTTON, label: 'Approve' }] });
+  const refusal = { kind: 'refusal', cluster: 'prod', reasons: [], next: 'ask Ben' } as const;
+  const said: string[] = [];
+  talk.onInbound = async ({ address, person, body }) => {
+    const rendered = { message: say(`refused after a ${body.kind}`), data: refusal as never };
+    said.push((await talk.chat.post({ ...address, user: person.id }, rendered, body.kind)).kind);
+    talk.server.world.signal.changed();
+  };
+  talk.server.click('U1', { channel: 'C1', ts }, 'Approve');
+  await talk.server.until(() => said.length === 1);
+  talk.server.command('U1', 'C1', 'approve');
+  await talk.server.until(() => said.length === 2);
+  const texts = (channel: string): readonly string[] => talk.server.messages(channel).map(({ text }) => text);
+  expect(texts('C1').slice(1)).toEqual(['🔵 refused after a press', '🔵 refused after a line']);
+  const direct = [...talk.server.world.channels.values()].find(({ im }) => im);
+  expect(texts(direct?.id ?? '')).toEqual(['🔵 refused after a press']);
 });

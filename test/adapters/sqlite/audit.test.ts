@@ -1,10 +1,10 @@
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import Database from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { entryHash, GENESIS_HASH } from '../../../src/domain/timeline-chain.ts';
+import { entryHash, GENESIS_HASH } from '../../../src/domain/timeline/timeline-chain.ts';
 import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 
@@ -43,7 +43,7 @@ async function withStore<T>(work: (store: SqliteStore) => T | Promise<T>): Promi
 
 /** What somebody with the file and sqlite3 could do, the triggers notwithstanding. */
 function tamper(sql: string): void {
-  const db = new Database(file('lockstep.db'));
+  const db = openDatabase(file('lockstep.db'));
   db.exec(`DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; ${sql}`);
   db.close();
 }
@@ -62,7 +62,7 @@ describe('the chain', () => {
   });
 
   test('can neither be changed nor shortened through the database of a running Lockstep', () => {
-    const db = new Database(file('lockstep.db'));
+    const db = openDatabase(file('lockstep.db'));
     expect(() => db.exec(`UPDATE timeline SET text = 'x' WHERE sequence = 1`)).toThrow('append-only');
     expect(() => db.exec('DELETE FROM timeline WHERE sequence = 4')).toThrow('append-only');
     db.close();

@@ -88,6 +88,11 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     await store.close();
   });
 
+  test('the lock is held as long as the process lives, whether or not it still refers to its store', async () => {
+    await start('hold').until((event) => event.kind === 'collected');
+    expect(open()).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
+  });
+
   test('a holder note that cannot be read does not matter', async () => {
     const holder = start('hold');
     await holder.until((event) => event.kind === 'opened');

@@ -1,9 +1,9 @@
 import { copyFileSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import Database from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { openDatabase, type Database } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore, type OpenStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import type { Problem } from '../../../src/domain/problem.ts';
+import type { Problem } from '../../../src/domain/base/problem.ts';
 import { StoreError } from '../../../src/ports/store.ts';
 import { aDraft, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -39,8 +39,8 @@ function requireProblem(): Problem {
   return opened.error;
 }
 
-function raw<T>(work: (db: Database.Database) => T): T {
-  const db = new Database(database);
+function raw<T>(work: (db: Database) => T): T {
+  const db = openDatabase(database);
   try {
     return work(db);
   } finally {
@@ -62,7 +62,7 @@ describe('the format of the database', () => {
     expect(await store.getMeta('lockstep-version')).toBe('1.2.3');
     await store.close();
     raw((db) => {
-      expect(db.pragma('user_version', { simple: true })).toBe(3);
+      expect(db.pragma('user_version', { simple: true })).toBe(7);
       expect(db.pragma('journal_mode', { simple: true })).toBe('wal');
       const tables = db.prepare(
         `SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND name NOT LIKE 'sqlite_%'`,
@@ -82,13 +82,13 @@ describe('the format of the database', () => {
 
   test('a database of a newer Lockstep is refused with both versions, and left as it is', async () => {
     await requireOpen({ codeVersion: '9.8.7' }).close();
-    raw((db) => db.pragma('user_version = 7'));
+    raw((db) => db.pragma('user_version = 8'));
     const before = readFileSync(database);
     const problem = requireProblem();
     expect(problem.code).toBe('data-newer');
-    expect(problem.text).toContain('format 7');
+    expect(problem.text).toContain('format 8');
     expect(problem.text).toContain('9.8.7');
-    expect(problem.text).toContain('up to 3');
+    expect(problem.text).toContain('up to 7');
     expect(problem.next).toContain('Start Lockstep 9.8.7');
     expect(readFileSync(database).equals(before)).toBe(true);
   });

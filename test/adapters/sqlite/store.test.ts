@@ -1,6 +1,9 @@
+import { expect, test } from 'vitest';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { storeContract } from '../../contract/store.ts';
-import { T0 } from '../../contract/store-fixtures.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
+import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 storeContract('SQLite', async () => {
@@ -15,4 +18,17 @@ storeContract('SQLite', async () => {
       directory.remove();
     },
   };
+});
+
+test('members come back by whatever name LXD lets them have, and the chain still fits', async () => {
+  const directory = makeTemporaryDirectory();
+  const opened = openStore({ dataDir: directory.path, command: 'test', clock: { nowMs: () => T0 } });
+  if (!opened.ok) throw new Error(opened.error.text);
+  const members = ['m1', 'a,b', '100%', '%2C', 'rack 1@home'].map(requireMemberName);
+  await opened.value.appendTimeline([anEntry('seen', { kind: 'finding-appeared', members })], T0);
+  const entries = await opened.value.listTimeline({});
+  await opened.value.close();
+  directory.remove();
+  expect(entries[0]?.members).toEqual(members);
+  expect(verifyChain(entries)).toMatchObject({ kind: 'intact', entries: 1 });
 });

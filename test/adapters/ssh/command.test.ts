@@ -1,29 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
+import { BEGIN_LINE, envelopeOf } from '../../../src/lxd/envelope.ts';
+import { isSudoRefusal } from '../../../src/lxd/parse/sudo.ts';
+import { stderrOf, stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
+import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const harness = useSshHarness();
 
+/** Every byte that a text can hold: also those that dash gives a meaning of its own. */
+const EVERY_CHARACTER = `$HOME \`id\` $(id) "q" 'q' \\ \\n ! * ? [a] {a,b} ~ # & | ; < > ( ) % = \t é ÁÈ € 😀 \r\u0001`;
+
 describe('the command line', () => {
-  test('is one quoted argument of sh -c, behind sudo -n where the cluster says so', async () => {
+  test('is short and the same for every text, behind sudo -n where the cluster says so', async () => {
     const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
     const transport = harness.transport();
-    const request = { text: "echo 'it''s'", timeoutMs: 20_000 };
+    const request = { text: `echo '${'x'.repeat(5000)}'`, timeoutMs: 20_000 };
     await transport.exec(harness.world().target(server), request);
     await transport.exec(harness.world().target(server, { sudo: true }), request);
-    expect(server.commands).toEqual([
-      String.raw`sh -c 'echo '\''it'\'''\''s'\'''`,
-      String.raw`sudo -n -- sh -c 'echo '\''it'\'''\''s'\'''`,
-    ]);
+    const [straight = '', throughSudo = ''] = server.commands;
+    expect(throughSudo).toBe(straight.replace('env LC_ALL=C ', 'env LC_ALL=C sudo -n -- '));
+    expect(throughSudo).toContain(' 5007)');
+    expect(throughSudo.length).toBeLessThan(130);
+  });
+
+  test('has sudo refuse in a language that is known, whatever the member speaks', async () => {
+    const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
+    await harness.transport().exec(harness.world().target(server, { sudo: true }), { text: ':', timeoutMs: 20_000 });
+    const tools = makeTemporaryDirectory();
+    const says =
+      'case ${LC_ALL:-$LANG} in de*) echo "sudo: Ein Passwort ist notwendig" ;; *) echo "sudo: a password is required" ;; esac';
+    writeFileSync(join(tools.path, 'sudo'), `#!/bin/sh\n${says} >&2\nexit 1\n`, { mode: 0o755 });
+    const env = { PATH: `${tools.path}:/usr/bin:/bin`, LANG: 'de_DE.UTF-8', LC_ALL: 'de_DE.UTF-8' };
+    const refused = spawnSync('sh', ['-c', server.commands[0] ?? ''], { env, encoding: 'utf8' });
+    tools.remove();
+    expect(refused.status).toBe(1);
+    expect(isSudoRefusal(refused.stderr)).toBe(true);
+    expect(isSudoRefusal(`welcome to m1${refused.stderr}`)).toBe(true);
   });
 
   test('carries a script of 20 kB with every metacharacter byte for byte', async () => {
     const server = await harness.serve();
-    const noise = `$HOME \`id\` $(id) "q" 'q' \\ \\n ! * ? [a] {a,b} ~ # & | ; < > ( ) % = \t é € 😀 \r\u0001`;
-    const body = Array.from({ length: 250 }, (_, index) => `${index} ${noise}`).join('\n');
+    const body = Array.from({ length: 250 }, (_, index) => `${index} ${EVERY_CHARACTER}`).join('\n');
     const text = `cat <<'END-OF-TEXT'\n${body}\nEND-OF-TEXT\n`;
     expect(Buffer.byteLength(text)).toBeGreaterThan(20_000);
     const outcome = await harness.transport().exec(harness.world().target(server), { text, timeoutMs: 20_000 });
     expect(outcome).toMatchObject({ kind: 'exited', code: 0 });
     expect(stdoutOf(outcome)).toBe(`${body}\n`);
+  });
+
+  test('runs nothing where a login file has read a part of the text, and says what may be', async () => {
+    const server = await harness.serve({
+      onExec: (exec) => {
+        const child = spawnSync('sh', ['-c', exec.command], { input: 'cho the rest of it', encoding: 'utf8' });
+        exec.greet(child.stdout);
+        exec.exit(child.status ?? 255);
+      },
+    });
+    const request = { text: 'echo the rest of it', timeoutMs: 20_000 };
+    const outcome = await harness.transport().exec(harness.world().target(server), request);
+    expect(outcome).toMatchObject({ kind: 'exited', code: 1 });
+    expect([stdoutOf(outcome), stderrOf(outcome)]).toEqual(['', expect.stringContaining('login files')]);
+  });
+});
+
+/** Those of this machine; the lab tests have all of them, behind a real sshd and sudo. */
+const LOGIN_SHELLS = ['sh', 'bash', 'dash', 'zsh', 'fish', 'tcsh', 'csh'].filter((name) => existsSync(`/bin/${name}`));
+
+describe.each(LOGIN_SHELLS)('the login shell %s', (shell) => {
+  const text = `printf '%s' '${EVERY_CHARACTER.replaceAll("'", '')}'\nwc -c\nexit 5\n\n`;
+  const { command, input } = envelopeOf(text, { sudo: false });
+  const run = (bytes: Uint8Array) => spawnSync(`/bin/${shell}`, ['-c', command], { input: bytes, encoding: 'utf8' });
+
+  test('runs a whole text, which finds its standard input empty', () => {
+    const { stdout, status } = run(Buffer.concat([input, Buffer.from('echo more')]));
+    expect(stdout).toBe(`${BEGIN_LINE}${EVERY_CHARACTER.replaceAll("'", '')}0\n`);
+    expect(status).toBe(5);
+  });
+
+  test.each([0, 1, input.length - 1])('runs nothing of one that was cut after %i bytes', (length) => {
+    expect(run(input.subarray(0, length))).toMatchObject({ stdout: '', status: 1 });
   });
 });

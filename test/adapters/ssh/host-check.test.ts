@@ -44,6 +44,49 @@ describe('a host key', () => {
     expect(server.commands).toEqual([]);
   });
 
+  test('is not trusted from a file that everybody may change, and the login is refused with the chmod to type', async () => {
+    const server = await harness.serve();
+    const { knownHostsPath } = harness.world();
+    chmodSync(knownHostsPath, 0o606);
+    const target = harness.world().target(server);
+    const transport = harness.transport();
+    const refused = { kind: 'auth-failed', text: expect.stringContaining(`chmod o-w '${knownHostsPath}'`) };
+    expect(await transport.exec(target, request)).toMatchObject(refused);
+    chmodSync(knownHostsPath, 0o604);
+    expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
+  });
+
+  test('of a server that only signs with SHA-1 is outdated, and not changed', async () => {
+    const server = await harness.serve({
+      hostKeys: [generateTestKey('rsa')],
+      serverConfig: { algorithms: { serverHostKey: ['ssh-rsa'] } },
+    });
+    const outcome = await harness.transport().exec(harness.world().target(server), request);
+    expect(outcome).toMatchObject({
+      kind: 'unreachable',
+      reason: expect.stringMatching(/SHA-1.*Update its SSH server/),
+    });
+  });
+
+  test('that stands in the file without the port is unknown, and the line is named', async () => {
+    const server = await harness.serve();
+    harness.world().writeKnownHosts(`# mine\n127.0.0.1 ${server.hostKeys[0]!.publicText}\n`);
+    const outcome = await harness.transport().exec(harness.world().target(server), request);
+    expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
+    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(
+      /known_hosts:2 without its port.*lockstep trust/,
+    );
+  });
+
+  test('whose entry a mail program broke is unknown, not changed, and the line is named', async () => {
+    const server = await harness.serve();
+    const entry = line(server, server.hostKeys[0]!.publicText);
+    harness.world().writeKnownHosts(`# mine\n${entry.trimEnd().slice(0, -20)}\n${entry.trimEnd().slice(-20)}\n`);
+    const outcome = await harness.transport().exec(harness.world().target(server), request);
+    expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
+    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(/known_hosts:2: that line is cut or damaged/);
+  });
+
   test('that is revoked is refused even where another line knows it', async () => {
     const server = await harness.serve();
     const key = server.hostKeys[0]!.publicText;

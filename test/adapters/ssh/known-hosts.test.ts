@@ -5,16 +5,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { entriesFor, fingerprintOf, judgeHostKey, parseKnownHosts } from '../../../src/adapters/ssh/known-hosts.ts';
+import {
+  entriesFor,
+  fingerprintOf,
+  judgeHostKey,
+  malformedFor,
+  parseKnownHosts,
+} from '../../../src/adapters/ssh/known-hosts.ts';
 import { generateTestKey } from '../../support/ssh/keys.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
+import { tries } from '../../support/long.ts';
 
 const ed = generateTestKey();
 const ed2 = generateTestKey();
 const rsa = generateTestKey('rsa');
 
 function judge(text: string, host: string, port = 22, key = ed) {
-  return judgeHostKey(entriesFor(parseKnownHosts(text), host, port), key.publicBlob);
+  return judgeHostKey(entriesFor(parseKnownHosts(Buffer.from(text)), host, port), key.publicBlob);
 }
 
 function hashed(name: string, salt = 'a salt of 20 bytes!!'): string {
@@ -82,10 +89,11 @@ describe('a malformed line', () => {
     ['whose type is not the one in the key', `m1 ssh-rsa ${ed.publicText.split(' ')[1]}`],
     ['of the old protocol', 'm1 1024 65537 12345678901234567890'],
     ['whose key is cut', `m1 ${ed.publicText.slice(0, 20)}`],
+    ['with half of the key', `m1 ${ed.publicText.slice(0, -12)}`],
     ['with an unknown marker', `@trusted m1 ${ed.publicText}`],
   ])('%s is counted, vouches for nothing, and leaves the others alone', (_, line) => {
-    const known = parseKnownHosts(`${line}\nm2 ${ed.publicText}\n`);
-    expect([known.malformed, known.entries.length]).toEqual([1, 1]);
+    const known = parseKnownHosts(Buffer.from(`${line}\nm2 ${ed.publicText}\n`));
+    expect([known.malformed.map((each) => each.line), known.entries.length]).toEqual([[1], 1]);
     expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob).kind).toBe('unknown');
   });
 
@@ -95,6 +103,28 @@ describe('a malformed line', () => {
         expect(judge(text, 'm1').kind).toBe('unknown');
       }),
     );
+  });
+});
+
+describe('a file as programs save it', () => {
+  const text = `m1 ${ed.publicText}\nm2 ${ed2.publicText}\n`;
+
+  test.each<[string, Buffer]>([
+    ['a byte-order mark and an entry on line 1', Buffer.from(`\ufeff${text}`)],
+    ['UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['line ends of an old Mac', Buffer.from(text.replaceAll('\n', '\r'))],
+    ['no-break spaces', Buffer.from(text.replaceAll(' ', '\u00a0'))],
+    ['a comment in another encoding', Buffer.from(`# für m1\n${text}`, 'latin1')],
+  ])('%s: both hosts are known', (_, bytes) => {
+    const known = parseKnownHosts(bytes);
+    expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob).kind).toBe('known');
+    expect(judgeHostKey(entriesFor(known, 'm2', 22), ed2.publicBlob).kind).toBe('known');
+  });
+
+  test('an entry that a mail program broke is named by its line, not taken for another key', () => {
+    const known = parseKnownHosts(Buffer.from(`m1 ${ed.publicText.slice(0, 50)}\n${ed.publicText.slice(50)}\n`));
+    expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob)).toEqual({ kind: 'unknown', otherTypes: [] });
+    expect([malformedFor(known, 'm1', 22), malformedFor(known, 'm3', 22)]).toEqual([1, null]);
   });
 });
 
@@ -131,13 +161,13 @@ describe.skipIf(!sshKeygen)(`ssh-keygen${sshKeygen ? '' : ' (not installed here)
   test('finds the same lines for a host, over generated tables', () => {
     fc.assert(
       fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
-        const ours = entriesFor(parseKnownHosts(text), host, port).map((entry) => entry.line);
+        const ours = entriesFor(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
         // As ssh does before it looks; ssh-keygen takes the name as it is, which matters for hashes.
         const lower = host.toLowerCase();
         const name = port === 22 ? lower : `[${lower}]:${port}`;
         expect(ours).toEqual(linesBySshKeygen(text, name));
       }),
-      { numRuns: 150 },
+      { numRuns: tries(150) },
     );
   }, 60_000);
 

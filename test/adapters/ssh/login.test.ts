@@ -24,6 +24,14 @@ describe('a key', () => {
     expect(server.commands).toEqual([]);
   });
 
+  test('that is right where a second factor is wanted is not called refused', async () => {
+    const server = await harness.serve({ secondFactor: 'keyboard-interactive' });
+    const outcome = await harness.transport().exec(harness.world().target(server), request);
+    const text = outcome.kind === 'auth-failed' ? outcome.text : '';
+    expect(text).toMatch(/took the key and wants a second factor \(keyboard-interactive\).*Match User ubuntu/);
+    expect(text).not.toContain('refused');
+  });
+
   test('that does not exist is auth-failed, and nothing connects', async () => {
     const { text, server } = await loginWith(join(harness.world().directory, 'absent'));
     expect(text).toMatch(/absent does not exist.*ssh-keygen/);

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
+import { BEGIN_LINE } from '../../../src/lxd/envelope.ts';
 import { stderrOf, stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
 import type { ScriptedExec } from '../../support/ssh/ssh-server.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
@@ -40,11 +41,11 @@ describe('a command that ends', () => {
 
   test('is exited 1 with its text for a user whose shell is nologin', async () => {
     const outcome = await execAgainst((exec) => {
-      exec.stdout('This account is currently not available.\n');
+      exec.greet('This account is currently not available.\n');
       exec.exit(1);
     });
     expect(outcome).toMatchObject({ kind: 'exited', code: 1 });
-    expect(stdoutOf(outcome)).toContain('not available');
+    expect([stdoutOf(outcome), stderrOf(outcome)]).toEqual(['', 'This account is currently not available.\n\n']);
   });
 
   test('gets an empty standard input', async () => {
@@ -57,6 +58,17 @@ describe('a command that ends', () => {
 });
 
 describe('output', () => {
+  test('begins with the text, in whatever pieces it comes and whatever a login shell said before', async () => {
+    const outcome = await execAgainst((exec) => {
+      exec.greet('x'.repeat(100_000));
+      for (const letter of `no line end${BEGIN_LINE}`) exec.greet(letter);
+      exec.channel.write(`answer\n${BEGIN_LINE}`);
+      exec.exit(0);
+    });
+    expect(outcome).toMatchObject({ kind: 'exited', code: 0, truncated: false });
+    expect([stdoutOf(outcome), stderrOf(outcome)]).toEqual([`answer\n${BEGIN_LINE}`, '']);
+  });
+
   test('survives a UTF-8 sequence that is split over two packets', async () => {
     const bytes = Buffer.from('größe €\n');
     const outcome = await execAgainst((exec) => {
@@ -100,6 +112,7 @@ describe('output', () => {
     const total = 50 * 1024 * 1024;
     const before = process.memoryUsage().rss;
     const outcome = await execAgainst((exec) => {
+      exec.stdout('');
       const source = Readable.from(Array.from({ length: total / chunk.length }, () => chunk));
       source.pipe(exec.channel, { end: false });
       source.on('end', () => exec.exit(7));

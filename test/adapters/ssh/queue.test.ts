@@ -5,6 +5,8 @@ import { createManualTimers } from '../../support/ssh/system.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 20_000 };
+/** For 128 handshakes on a machine that has other work. */
+const PATIENT = { timeoutMs: 120_000 };
 
 describe('execs on one member', () => {
   test('never overlap, and run in the order of their requests', async () => {
@@ -23,8 +25,26 @@ describe('execs on one member', () => {
       exec.exit(0);
     }
     await Promise.all(pending);
-    expect(server.commands).toEqual(["sh -c 'a'", "sh -c 'b'", "sh -c 'c'"]);
-    expect([order, server.peakExecs()]).toEqual([['a', 'b', 'c'], 1]);
+    expect([order, server.commands.length, server.peakExecs()]).toEqual([['a', 'b', 'c'], 3, 1]);
+  });
+
+  test('let steps go before looks that came earlier', async () => {
+    const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
+    const transport = harness.transport();
+    const target = harness.world().target(server);
+    const order: string[] = [];
+    const send = async (name: string, yields: boolean): Promise<void> => {
+      await transport.exec(target, { ...request, yields });
+      order.push(name);
+    };
+    await Promise.all([
+      send('look under way', true),
+      send('look 1', true),
+      send('look 2', true),
+      send('step 1', false),
+      send('step 2', false),
+    ]);
+    expect([order, server.peakExecs()]).toEqual([['look under way', 'step 1', 'step 2', 'look 1', 'look 2'], 1]);
   });
 
   test('have their own time: what one waits behind another does not count', async () => {
@@ -80,7 +100,10 @@ describe('execs on many members', () => {
     const transport = harness.transport();
     const outcomes = await Promise.all(
       Array.from({ length: 128 }, (_, index) =>
-        transport.exec(harness.world().target({ port: server.port, name: `m${index}` }), request),
+        transport.exec(harness.world().target({ port: server.port, name: `m${index}` }, PATIENT), {
+          ...request,
+          ...PATIENT,
+        }),
       ),
     );
     expect(new Set(outcomes.map((outcome) => outcome.kind))).toEqual(new Set(['exited']));

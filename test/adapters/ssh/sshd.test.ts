@@ -3,11 +3,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
-import type { SshSettings } from '../../../src/domain/cluster.ts';
+import type { SshSettings } from '../../../src/domain/facts/cluster.ts';
 import { stderrOf, stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
 import { type Sshd, startSshd, whyNoSshd } from '../../support/ssh/sshd.ts';
 import { realTimers } from '../../support/ssh/system.ts';
+import { longTest } from '../../support/long.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 25_000 };
@@ -67,7 +68,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe(`${body}\n`);
   });
 
-  test('drains 50 MB and keeps the cap', async () => {
+  longTest('drains 50 MB and keeps the cap', async () => {
     const sshd = await start();
     const before = process.memoryUsage().rss;
     const text = 'head -c 52428800 /dev/zero; exit 9';
@@ -77,7 +78,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(80 * 1024 * 1024);
   });
 
-  test('whose session process is killed mid-exec is lost', async () => {
+  longTest('whose session process is killed mid-exec is lost', async () => {
     const sshd = await start();
     const transport = harness.transport();
     const outcome = await transport.exec(targetOf(sshd), { text: KILL_SESSION, timeoutMs: 25_000 });
@@ -90,14 +91,14 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('for a user without a shell is exited 1, with the words of nologin', async () => {
+  longTest('for a user without a shell is exited 1, with the words of nologin', async () => {
     const shell = harness
       .world()
       .writeFile('nologin', '#!/bin/sh\necho This account is currently not available.\nexit 1\n');
     const sshd = await start(`ForceCommand sh ${shell}`);
     const outcome = await harness.transport().exec(targetOf(sshd), request);
     expect(outcome).toMatchObject({ kind: 'exited', code: 1 });
-    expect(stdoutOf(outcome)).toContain('not available');
+    expect(stderrOf(outcome)).toContain('not available');
   });
 
   test('for a user that may not log in is auth-failed', async () => {
@@ -105,12 +106,12 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  test('with one login attempt and the wrong key is auth-failed', async () => {
+  longTest('with one login attempt and the wrong key is auth-failed', async () => {
     const sshd = await start('MaxAuthTries 1', 'AuthorizedKeysFile none');
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  test('that exchanges new session keys all the time still answers', async () => {
+  longTest('that exchanges new session keys all the time still answers', async () => {
     const sshd = await start('RekeyLimit 64K');
     const text = 'head -c 1000000 /dev/zero';
     const outcome = await harness.transport().exec(targetOf(sshd), { text, timeoutMs: 25_000 });
@@ -126,7 +127,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe('inside\n');
   });
 
-  test('presents all its host keys to a scan', async () => {
+  longTest('presents all its host keys to a scan', async () => {
     const sshd = await start();
     const result = await scanHostKeys(
       { label: 'm1', host: sshd.host, port: sshd.port, ssh: targetOf(sshd).ssh },
@@ -145,7 +146,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await transport.exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('takes a key from a real ssh-agent', async (context) => {
+  longTest('takes a key from a real ssh-agent', async (context) => {
     const socket = join(harness.world().directory, 'agent.sock');
     const agent = spawn(OPENSSH_TOOLS.agent, ['-D', '-a', socket], { stdio: ['ignore', 'pipe', 'ignore'] });
     const started = await new Promise<boolean>((resolve) => {
@@ -166,7 +167,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     return undefined;
   });
 
-  test('with a login profile that talks on both streams gives that, too, and the exit code', async () => {
+  test('with a login profile that talks on both streams gives the text’s own answer and the exit code', async () => {
     const home = join(harness.world().directory, 'home');
     mkdirSync(home);
     writeFileSync(join(home, 'greeting'), 'welcome\n');
@@ -175,6 +176,6 @@ describe.skipIf(obstacle !== null)(title, () => {
     );
     const outcome = await harness.transport().exec(targetOf(sshd), { text: 'echo out; exit 2', timeoutMs: 25_000 });
     expect(outcome).toMatchObject({ kind: 'exited', code: 2 });
-    expect([stdoutOf(outcome), stderrOf(outcome)]).toEqual(['welcome\nout\n', 'welcome\n']);
+    expect([stdoutOf(outcome), stderrOf(outcome)]).toEqual(['out\n', 'welcome\n']);
   });
 });

@@ -1,10 +1,10 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
-import { scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { createHostKeyScanner, scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
 import { fingerprintOf } from '../../../src/adapters/ssh/known-hosts.ts';
 import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
-import { requireClusterName } from '../../../src/domain/ids.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import { requireClusterName } from '../../../src/domain/base/ids.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
 import { generateTestKey } from '../../support/ssh/keys.ts';
 import type { SshTestServer } from '../../support/ssh/ssh-server.ts';
@@ -75,7 +75,41 @@ describe('scanning host keys', () => {
       },
     });
     const target = { label: 'm1', host: server.host, port: server.port, ssh: harness.world().target(server).ssh };
-    expect(await scan(target)).toMatchObject({ kind: 'failed', failure: { kind: 'unreachable' } });
+    expect(await scan(target)).toMatchObject({
+      kind: 'failed',
+      failure: { kind: 'unreachable', reason: expect.stringContaining('refuses this address for a moment') },
+    });
+  });
+
+  test('makes one connection for each key that the host has, one after the other, and none after a known one', async () => {
+    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), generateTestKey('rsa')];
+    const server = await harness.serve({ hostKeys });
+    const target = { label: 'm1', host: server.host, port: server.port, ssh: harness.world().target(server).ssh };
+    const scanner = createHostKeyScanner({ timers: realTimers });
+    await scanner.scan(target);
+    expect(server.acceptedSockets()).toBe(3);
+    const known = await scanner.scan(target, (key) => key.equals(hostKeys[0]!.publicBlob));
+    scanner.close();
+    expect(known).toMatchObject({ kind: 'scanned', keys: [{ keyType: 'ssh-ed25519' }] });
+    expect(server.acceptedSockets()).toBe(4);
+  });
+
+  test('asks thirty hosts behind a bastion over one connection to it', async () => {
+    const bastion = await harness.serve({ allowForwarding: true });
+    const member = await harness.serve();
+    const { ssh } = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}` });
+    const scanner = createHostKeyScanner({ timers: realTimers });
+    const warned = vi.fn();
+    process.on('warning', warned);
+    onTestFinished(() => void process.off('warning', warned));
+    const results = await Promise.all(
+      Array.from({ length: 30 }, () => scanner.scan({ label: 'm', host: member.host, port: member.port, ssh })),
+    );
+    scanner.close();
+    expect(results.map(({ kind }) => kind)).toEqual(Array.from({ length: 30 }, () => 'scanned'));
+    expect(bastion.acceptedSockets()).toBe(1);
+    // Node.js prints them between the questions of "lockstep trust".
+    expect(warned.mock.calls).toEqual([]);
   });
 
   test('of a host that says nothing is failed after the time for connecting', async () => {

@@ -2,10 +2,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type ChannelAsker, createChannelAsker } from '../../../src/app/watch/ask-channel.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
+import { createPresent } from '../../../src/app/run/present.ts';
 import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
 import type { WatchSetting } from '../../../src/app/watch/settings.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { OfferAnswer } from '../../../src/domain/offer.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { OfferAnswer } from '../../../src/domain/facts/offer.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
@@ -85,12 +86,20 @@ test('a newer revision is said once, with what it is, as a message of its own an
   const said = await warnings();
   expect(said).toHaveLength(1);
   expect(said[0]).toMatch(
-    /^prod, before it becomes trouble: The channel 5\.21\/stable offers LXD 5\.21\.4 \(revision 38767, 433 API extensions\); m1, m2 and m3 have 5\.21\.3/,
+    /^prod: LXD 5\.21\.4 is in the channel 5\.21\/stable: safe, schema unchanged\. It is revision 38767, .* upgrade prod$/,
   );
   expect(asked).toEqual(['m1']);
   expect(await world.store.listIncidents({})).toEqual([]);
   const printed = await world.type('alice', 'incident list');
-  expect(printed.filter(({ message }) => JSON.stringify(message).includes('offers LXD 5.21.4'))).toHaveLength(1);
+  expect(printed.filter(({ message }) => JSON.stringify(message).includes('LXD 5.21.4 is in'))).toHaveLength(1);
+});
+
+test('its message has a button that types the command', async () => {
+  answer = () => NEXT;
+  for (let times = 0; times < 3; times += 1) await look();
+  const [entry] = await world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
+  const shown = await createPresent(world.deps).render({ kind: 'timeline-entry', sequence: entry!.sequence });
+  expect(shown?.message.actions).toMatchObject([{ label: 'Plan upgrade', command: 'upgrade prod' }]);
 });
 
 test('a restart asks nobody and says nothing again, and the next revision is said', async () => {

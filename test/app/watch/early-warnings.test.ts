@@ -1,13 +1,14 @@
 /** What is said before there is trouble, in the words that people read: each once, as a message and not as an incident. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
-import type { FindingKind } from '../../../src/domain/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { BUILDS } from '../../support/builds.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { createWorld, type World } from '../world.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 
@@ -39,7 +40,7 @@ async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Told> {
 describe('members on different revisions', () => {
   test('of one release, which nothing of LXD’s own notices', async () => {
     const { version, tracking } = BUILDS['5.0.2'];
-    const snap = { version, revision: '503', tracking, held: true, inCohort: false, disabled: false, broken: false };
+    const snap = aSnap({ version, revision: '503', tracking });
     const binary = { ...BUILDS['5.0.2'], path: '/snap/lxd/503/bin/lxd', revision: '503' };
     const told = await watch(
       { members: three({}, { m3: { facts: { snap, binaries: [binary], process: null } } }) },
@@ -76,13 +77,16 @@ describe('members on different revisions', () => {
     expect(told.warnings[0]).toContain(
       'the next restart of m3 brings up the installed LXD, and then the numbers differ',
     );
-    expect(told.warnings[0]).toMatch(/recover prod$/);
+    // A recovery is refused while a daemon is older than its binary; a refresh forward by hand is not.
+    expect(told.warnings[0]).toMatch(
+      /on m3: sudo snap refresh lxd --no-wait --revision=502\. Then read it again: status prod$/,
+    );
   });
 });
 
 test('refreshes that nobody holds: which members, what comes of it, and the command that holds them', async () => {
   const { version, revision, tracking } = BUILDS['5.0.2'];
-  const snap = { version, revision, tracking, held: false, inCohort: false, disabled: false, broken: false };
+  const snap = aSnap({ version, revision, tracking, held: false });
   const told = await watch(
     { members: three({}, { m1: { facts: { snap } }, m2: { facts: { snap } } }) },
     'auto-refresh-not-held',

@@ -1,23 +1,26 @@
 /** The watch over a cluster that is whatever the test says: what gets into the store, and what is said there, look after look. */
 import { expect, test } from 'vitest';
-import type { AppDeps } from '../../../src/app/deps.ts';
-import { recordLook } from '../../../src/app/findings-memory.ts';
-import { findMemberMemory } from '../../../src/app/member-states.ts';
+import type { AppDeps } from '../../../src/app/call/deps.ts';
+import { createPresent } from '../../../src/app/run/present.ts';
+import { recordLook } from '../../../src/app/look/findings-memory.ts';
+import { findMemberMemory } from '../../../src/app/look/member-states.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
 import type { WatchDeps } from '../../../src/app/watch/deps.ts';
 import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
 import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/settings.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import { requireClusterName } from '../../../src/domain/base/ids.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { SILENT } from '../../support/engine.ts';
+import { SILENT } from '../../support/silent-log.ts';
+import { createManualTimers } from '../../support/ssh/system.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
-import { downgradedAll } from '../../support/planning.ts';
+import { downgradedAll, downgradedOne } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
@@ -120,6 +123,26 @@ test('one incident at the second look, its explanation in the thread, resolved a
   await bench.look();
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'resolved', resolved: { by: 'lockstep' } });
   expect(await store.listIncidents({})).toHaveLength(1);
+});
+
+test('an incident that gets worse says so once, and calls whom it called', async () => {
+  const bench = createBench();
+  const { store } = bench;
+  const downgraded = downgradedOne();
+  bench.seen = downgraded;
+  await bench.look();
+  await bench.look();
+  const incident = await store.findOpenIncident(CLUSTER.name);
+  expect(incident?.severity).toBe('major');
+  bench.seen = downgradedAll();
+  for (let look = 0; look < 4; look += 1) await bench.look();
+  expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
+  const worse = await store.listTimeline({ kind: 'incident-worsened' });
+  expect(worse.map(({ text }) => text)).toEqual([expect.stringMatching(/^i\w+ is critical now: Every member runs/)]);
+  const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
+  const present = createPresent({ ...bench.deps, clusters, tokenKey: 'key' });
+  const rendered = await present.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
+  expect(rendered?.calls).toEqual(['slack:group:S1']);
 });
 
 test('a restart at any look repeats nothing and forgets nothing', async () => {
@@ -237,3 +260,52 @@ test('only what is on is looked at; a person’s word counts for more than the c
   for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   expect(bench.probes).toBe(done);
 });
+
+test('a cluster that is new is watched, one that is gone is not, and another period counts at once', async () => {
+  const timers = createManualTimers();
+  const bench = createBench();
+  const named = (name: string, everyS: number) => ({
+    ...CLUSTER,
+    name: requireClusterName(name),
+    watchEveryMs: everyS * 1000,
+  });
+  const clusters = [named('a', 3600), named('b', 3600)];
+  const watch = startWatch({ ...bench.deps, clusters, timers });
+  const sleeping = (count: number) => expect.poll(() => timers.waiting()).toHaveLength(count);
+  await sleeping(2);
+  clusters.splice(0, 2, named('b', 10), named('c', 10), named('d', 10));
+  watch.reconfigured();
+  await sleeping(3);
+  // The first look comes within a period.
+  expect(Math.max(...timers.waiting())).toBeLessThanOrEqual(10_000);
+  clusters.splice(0, 3);
+  watch.reconfigured();
+  await sleeping(0);
+  clusters.push(named('b', 10));
+  watch.reconfigured();
+  await sleeping(1);
+  await watch.stop();
+  expect(timers.waiting()).toEqual([]);
+});
+
+test.each([
+  [10, 10],
+  [60, 16],
+  [600, 100],
+])(
+  'of %i clusters that all hang, %i are asked at a time: many take no longer to come round than few',
+  async (all, most) => {
+    const bench = createBench();
+    const clusters = Array.from({ length: all }, (_, n) => ({ ...CLUSTER, name: requireClusterName(`c${n}`) }));
+    let asked = 0;
+    const probe = (): Promise<ClusterObservation> => {
+      asked += 1;
+      return new Promise(() => undefined);
+    };
+    const watch = startWatch({ ...bench.deps, clusters, prober: { probe } });
+    await expect.poll(() => asked).toBe(most);
+    for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
+    expect(asked).toBe(most);
+    await watch.stop();
+  },
+);

@@ -2,9 +2,9 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { findWatchSetting } from '../../../src/app/watch/settings.ts';
 import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
-import { requireClusterName } from '../../../src/domain/ids.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import { requireClusterName } from '../../../src/domain/base/ids.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { observationOf, three } from '../../support/observation.ts';
@@ -125,7 +125,7 @@ describe('the list', () => {
 describe('silence', () => {
   test.each([
     ['watch mute prod', 'watch mute needs its end.'],
-    ['watch mute prod soon', '"soon" is no end of a silence.'],
+    ['watch mute prod soon', '"soon" is neither a span of time nor a moment.'],
     ['watch mute prod 90d', 'A silence lasts 30 days at most.'],
     ['watch mute prod 2026-11-22T18:00Z', 'That moment is over.'],
   ])('%s is not understood: it says what is', async (line, why) => {
@@ -138,14 +138,14 @@ describe('silence', () => {
     open();
     await read('watch on prod');
     expect(await read('watch mute prod 2h')).toContain(
-      'The watch says nothing of prod until 2026-11-23 06:40:00Z; it goes on looking, and what it sees is on record.',
+      'The watch says nothing of prod for 2 h, until 2026-11-23 06:40:00Z; it goes on looking, and what it sees is on record.',
     );
     expect(await read('watch list')).toContain('every 1 min, silent until');
     for (const seen of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await look(seen);
     expect(await world.store.listIncidents({})).toEqual([]);
     expect(await read('watch on prod')).not.toContain('silent');
     await look(downgradedAll());
-    expect(await heard()).toContain('on prod: open, nobody has taken it yet');
+    expect(await heard()).toContain('prod: LXD is down on all 3 members');
   });
 
   test('is over by itself', async () => {
@@ -172,8 +172,9 @@ describe('an incident of the watch', () => {
     await look(downgradedAll());
     const words = await heard();
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
-    expect(words).toContain(`● Incident ${id} on prod: open, nobody has taken it yet ${TITLE} Severity critical`);
-    expect(words).toContain('Opened 2026-11-23 04:40:45Z by lockstep');
+    expect(words).toContain(
+      `● prod: LXD is down on all 3 members. Nobody on it yet ${TITLE} critical, since 04:40Z · ${id}`,
+    );
     expect(words).toContain('[4] Draft recovery');
     expect(words).toContain(`${TITLE}. All members were moved to an LXD with fewer API extensions`);
     expect(words).toContain('│ m1 [row] m1: schema 73, api_extensions 402');
@@ -191,14 +192,14 @@ describe('an incident of the watch', () => {
     }
     await heard();
     const all = printed.join('\n').replace(/[\s┊]+/g, ' ');
-    expect(all.split('open, nobody has taken it yet').length - 1).toBe(1);
+    expect(all.split('Nobody on it yet').length - 1).toBe(1);
     expect(all.split('All members were moved to an LXD').length - 1).toBe(1);
     for (const seen of [HEALTHY, HEALTHY, HEALTHY]) {
       await look(seen);
       await restart();
     }
     const end = await heard();
-    expect(end.split('on prod: resolved').length - 1).toBe(1);
+    expect(end.split('prod: resolved, after').length - 1).toBe(1);
   });
 
   test('ends by itself, and says after how long and what was the matter', async () => {
@@ -208,7 +209,7 @@ describe('an incident of the watch', () => {
     expect(await heard()).not.toContain('resolved');
     await look(HEALTHY);
     const id = (await world.store.listIncidents({}))[0]?.id ?? '?';
-    expect(await heard()).toContain(`Incident ${id} on prod: resolved`);
+    expect(await heard()).toContain('prod: resolved, after 30 s');
     expect(await read(`timeline ${id}`)).toContain(
       `${id} is resolved: Every member serves and is in step again after 30 s out of step; seen twice. ${TITLE}.`,
     );
@@ -249,7 +250,7 @@ describe('status --since', () => {
     await look(HEALTHY);
     const words = await read('status prod --since 5m');
     expect(words).toContain(
-      'In the last 5 min: In step 100 % of the 5 min that were seen. No member was seen to change its revision.',
+      'prod: the last 5 min In step 100 % of the 5 min that were seen. No member was seen to change its revision.',
     );
     expect(words).toContain('Nothing else was recorded.');
   });
@@ -273,7 +274,10 @@ describe('status --since', () => {
 
   test.each([
     ['status nope --since 1h', 'There is no cluster "nope". Configured: prod. Next: /lxd status prod'],
-    ['status prod --since never', '--since takes a span of time such as 30m, 24h or 7d, not "never".'],
+    [
+      'status prod --since never',
+      '--since takes a span of time such as 7d; "never" is neither a span of time nor a moment.',
+    ],
   ])('%s says what is wrong with it', async (line, words) => {
     open();
     expect(await read(line)).toContain(words);

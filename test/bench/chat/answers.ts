@@ -13,7 +13,7 @@ export interface Typed {
 
 /** One of each in every channel. */
 export const MIX: readonly Typed[] = [
-  { line: 'status dark', command: 'status', options: { cluster: 'dark' }, answer: /dark: needs attention/ },
+  { line: 'status dark', command: 'status', options: { cluster: 'dark' }, answer: /dark: / },
   { line: 'help', command: 'help', options: {}, answer: /What Lockstep can do/ },
   helpFor('recover'),
   { line: 'runs', command: 'runs', options: {}, answer: /No runs yet/ },

@@ -1,7 +1,7 @@
 /** Fifty commands at once on each platform, each delivered twice: how soon the first answer is there, as the servers measure it. */
 import { MIX } from './answers.ts';
 import { within } from './drops.ts';
-import { CHANNELS, discordChannel, slackChannel, VIEWER, type Stage } from './stage.ts';
+import { CHANNELS, discordChannel, slackChannel, viewer, type Stage } from './stage.ts';
 
 export interface Burst {
   readonly commands: number;
@@ -20,8 +20,8 @@ export async function burst({ slack, discord, lockstep }: Stage): Promise<Burst>
   const all = channels.flatMap((n) => MIX.map((typed) => ({ n, typed })));
   const lost: string[] = [];
   const asked = all.map(({ n, typed }) => ({
-    slack: slack.command(VIEWER.slack, slackChannel(n), typed.line).ack,
-    discord: discord.slash(VIEWER.discord, discordChannel(n), typed.command, typed.options).response,
+    slack: slack.command(viewer(n).slack, slackChannel(n), typed.line).ack,
+    discord: discord.slash(viewer(n).discord, discordChannel(n), typed.command, typed.options).response,
   }));
   const inSlack = asked.map(async (one) => {
     const ack = await within(one.slack, FIRST_ANSWER_MS, 'a first answer in Slack');

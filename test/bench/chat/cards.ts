@@ -2,7 +2,7 @@
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { createPresent } from '../../../src/app/present.ts';
+import { createPresent } from '../../../src/app/run/present.ts';
 import type { Rendered } from '../../../src/ports/chat.ts';
 import type { Card } from '../../../src/ports/store.ts';
 import { realClock } from '../../support/ssh/system.ts';

@@ -4,7 +4,7 @@
  */
 import { DISCORD, SLACK } from '../../e2e/support/chat-world.ts';
 import { helpFor, type Typed } from './answers.ts';
-import { discordChannel, slackChannel, VIEWER, type Stage } from './stage.ts';
+import { CHANNELS, discordChannel, slackChannel, viewer, type Stage } from './stage.ts';
 
 const DROPS = 20;
 const BACK_MS = 15_000;
@@ -29,13 +29,14 @@ export async function dropSockets(stage: Stage, channel: number): Promise<Droppe
   for (let n = 0; n < DROPS; n += 1) {
     const one = helpFor(COMMANDS[n % COMMANDS.length] ?? 'status');
     typed.push(one);
+    const person = viewer(n % CHANNELS);
     await within(slack.sockets.connected(1), BACK_MS, 'the Slack socket');
     await within(discord.gateway.connected(1), BACK_MS, 'the Discord session');
-    const ack = await slack.command(VIEWER.slack, slackChannel(channel), one.line).ack;
+    const ack = await slack.command(person.slack, slackChannel(channel), one.line).ack;
     if (ack.kind === 'failed') lost.push(`Slack "${one.line}": ${ack.reason}`);
     slack.sockets.drop();
     discord.gateway.drop();
-    pending.push(discord.slash(VIEWER.discord, discordChannel(channel), one.command, one.options).response);
+    pending.push(discord.slash(person.discord, discordChannel(channel), one.command, one.options).response);
   }
   await within(Promise.all(pending), BACK_MS, 'an answer to a Discord command').catch((error: unknown) =>
     lost.push(String(error)),
@@ -46,7 +47,7 @@ export async function dropSockets(stage: Stage, channel: number): Promise<Droppe
 }
 
 /** Asked for in Slack, approved in Discord; it is under way while the sockets fall. */
-async function beginRun({ slack, discord, lockstep }: Stage): Promise<void> {
+export async function beginRun({ slack, discord, lockstep }: Stage): Promise<void> {
   const before = lockstep.count('slack', 'handled');
   slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
   await lockstep.until(() => lockstep.count('slack', 'handled') > before, 'the plan', 40_000);

@@ -1,7 +1,7 @@
 /** The Lockstep that is measured, seen from the benchmark: started, asked, ended. Everything that is waited for has a limit. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Platform } from '../../../src/domain/person.ts';
+import type { Platform } from '../../../src/domain/policy/person.ts';
 import type { FromLockstep, Handled, Setup, ToLockstep } from './messages.ts';
 
 const PROGRAM = fileURLToPath(new URL('lockstep.ts', import.meta.url));

@@ -3,8 +3,8 @@
  * Ten channels on each platform, so that what a command left behind can be told apart by its channel.
  */
 import { join } from 'node:path';
-import { requireClusterName, requireMemberName } from '../../../src/domain/ids.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
+import { requireClusterName, requireMemberName } from '../../../src/domain/base/ids.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import { openBlackHole } from '../../../src/rehearsal/host/ssh-server.ts';
 import { runRehearsal } from '../../../src/rehearsal/run.ts';
 import { clustersFor, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
@@ -14,8 +14,11 @@ import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { startLockstep, type LockstepProcess } from './process.ts';
 
 export const CHANNELS = 10;
-/** Nobody's role: may look, and nothing else. */
-export const VIEWER = { slack: 'U01VIEW', discord: '850000000000000009' } as const;
+/** Nobody's role: may look, and nothing else. One for each channel, since a person gets ten commands a minute. */
+export function viewer(n: number): { readonly slack: string; readonly discord: string } {
+  return { slack: `U01VIEW${String(n)}`, discord: `8500000000000001${String(n).padStart(2, '0')}` };
+}
+
 /** One platform as both parts of the benchmark see it. */
 export interface Stage {
   readonly slack: SlackServer;
@@ -35,14 +38,20 @@ export function discordChannel(n: number): string {
 
 const BLACK_HOLES = 3;
 
-export async function openStage(cleanup: Cleanup): Promise<Stage> {
+/** `deliveries`: how often each event comes. */
+export async function openStage(cleanup: Cleanup, { deliveries = 2 } = {}): Promise<Stage> {
   const slack = await openSlack(cleanup, 'enforce');
   const discord = await openDiscord(cleanup);
-  slack.addUser(VIEWER.slack, 'vera');
-  discord.addUser(VIEWER.discord, 'vera');
-  for (let n = 0; n < CHANNELS; n += 1) {
-    slack.addChannel(slackChannel(n), `talk-${n}`, [VIEWER.slack]);
+  const viewers = Array.from({ length: CHANNELS }, (_, n) => viewer(n));
+  for (const [n, { slack: inSlack, discord: inDiscord }] of viewers.entries()) {
+    slack.addUser(inSlack, `vera${n}`);
+    discord.addUser(inDiscord, `vera${n}`);
     discord.addChannel(discordChannel(n), `talk-${n}`);
+    slack.addChannel(
+      slackChannel(n),
+      `talk-${n}`,
+      viewers.map((one) => one.slack),
+    );
   }
   const folder = makeTemporaryDirectory('lockstep-bench-chat-');
   cleanup.push(async () => folder.remove());
@@ -51,8 +60,8 @@ export async function openStage(cleanup: Cleanup): Promise<Stage> {
   const [real] = clustersFor(rehearsal.config, { slack: true, discord: true });
   if (real === undefined) throw new Error('the rehearsal has no cluster');
   const clusters = [real, await darken(cleanup, real)];
-  slack.deliverTimes(2);
-  discord.deliverTimes(2);
+  slack.deliverTimes(deliveries);
+  discord.deliverTimes(deliveries);
   const dataDir = join(folder.path, 'data');
   const { botToken, appToken, apiUrl } = slack;
   const { token, guildId } = discord;

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { agreedFix, hasFix, installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnose/types.ts';
-import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation.ts';
-import type { Release, ReleaseTable } from '../../../src/domain/release.ts';
+import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
+import type { Release, ReleaseTable } from '../../../src/domain/facts/release.ts';
 import { binaryOf, type MemberSpec } from '../../support/observation-spec.ts';
 import { observationOf } from '../../support/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';

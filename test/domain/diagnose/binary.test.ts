@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { hasFix, installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnose/types.ts';
-import type { MemberFacts } from '../../../src/domain/observation.ts';
+import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { observationOf } from '../../support/observation.ts';

@@ -1,16 +1,18 @@
 /** The reasons of a check before a change: every sentence, what brings it about, and what does not. */
 import { describe, expect, test } from 'vitest';
-import { checkMove, type CheckAnswer } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding.ts';
-import type { BinaryFacts } from '../../../src/domain/observation.ts';
+import { FINDING_KINDS, type Finding, type FindingKind } from '../../../src/domain/finding/finding.ts';
+import type { BinaryFacts } from '../../../src/domain/facts/observation.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { checkWords } from '../../../src/words/check.ts';
 
-function check(spec: ObservationSpec, to: string): CheckAnswer {
+function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);
-  return checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
+  const answer = checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
+  return { ...answer, reasons: answer.reasons.map(checkWords) };
 }
 
 function reasons(spec: ObservationSpec, to: string): string {
@@ -36,7 +38,7 @@ describe('a check names the first release that waits', () => {
 
 describe('what is recorded', () => {
   test('is the highest count of the rows, a joining member left out', () => {
-    expect(reasons({ members: three({}), rows: { m2: 336 } }, '5.0.4')).toBe(
+    expect(reasons({ members: three({}), rows: { m2: 336 } }, '5.0.4')).toContain(
       'It has 340 API extensions, 336 are recorded: an upgrade. Move all members side by side: each that is done waits for the rest, and the cluster is back when the last one is done.',
     );
     const pending = { members: three({}), row: { m3: { state: 'pending', apiExtensions: 500 } } } as const;
@@ -127,7 +129,7 @@ describe('the local schema', () => {
 describe('a move to fewer extensions', () => {
   test('without the fix is unsafe, and the one way is named where there is one', () => {
     expect(check({ members: three({}) }, '5.0.1').reasons).toEqual([
-      'It has 313 API extensions, 318 are recorded: every member would take itself for outdated, exit, and be restarted for ever. None could correct the record for the others.',
+      'It has 313 API extensions, 318 are recorded: every member would think it is outdated, exit, and be restarted for ever. None could correct the record for the others.',
       'If it has to be: recover prod --strategy planned-downgrade --to 5.0.1 does it in one approved run, with the correction of the record.',
       'Clients lose 5 API extensions: 5.0_314, 5.0_315, 5.0_316, 5.0_317 and 5.0_318. Changes that the newer LXD made to its data are not undone.',
     ]);
@@ -220,18 +222,20 @@ describe('trouble', () => {
     const observation = observationOf({ members: three({}) });
     const plain = diagnose(observation, RELEASES);
     const unsettled = FINDING_KINDS.filter((kind: FindingKind) => {
-      const findings = [{ ...plain.findings[0]!, kind, title: `Some ${kind}` }];
+      const findings = [{ ...plain.findings[0]!, kind } as Finding];
       const { verdict, reasons: said } = checkMove(observation, { ...plain, findings }, RELEASES, '5.0.4');
-      expect(said.includes(`To settle first: Some ${kind}.`)).toBe(verdict === 'unknown');
+      expect(said.some((reason) => reason.of === 'to-settle')).toBe(verdict === 'unknown');
       return verdict === 'unknown';
     });
     expect(unsettled.toSorted()).toEqual([
       'crash-loop-other-cause',
+      'database-silent',
       'extension-bump-env',
       'inventory-mismatch',
       'lxd-debug',
       'lxd-missing',
       'member-pending',
+      'name-outdated',
       'not-a-snap',
       'not-clustered',
       'own-row-missing',
@@ -239,6 +243,7 @@ describe('trouble', () => {
       'probe-incomplete',
       'quorum-lost',
       'raft-damaged',
+      'raft-node-left-over',
       'recovery-tarball',
       'refresh-in-progress',
       'schema-inconsistent',

@@ -1,13 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { checkMove, type CheckAnswer } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { checkWords } from '../../../src/words/check.ts';
 
-function check(spec: ObservationSpec, to: string): CheckAnswer {
+function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);
-  return checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
+  const answer = checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
+  return { ...answer, reasons: answer.reasons.map(checkWords) };
 }
 
 const HEALTHY: ObservationSpec = { members: three({ kept: ['5.0.1'] }) };
@@ -110,6 +112,6 @@ describe('checkMove', () => {
     const seen = { ...observation, members };
     const answer = checkMove(seen, diagnose(seen, RELEASES), RELEASES, '5.0.2');
     expect(answer.count).toBe(340);
-    expect(answer.reasons.join(' ')).toContain('not the 318 of the release');
+    expect(answer.reasons.map(checkWords).join(' ')).toContain('not the 318 of the release');
   });
 });

@@ -2,9 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { unitEvidence } from '../../../src/domain/diagnose/daemon.ts';
 import { situationOf } from '../../../src/domain/diagnose/situation.ts';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { MemberFacts, UnitFacts } from '../../../src/domain/observation.ts';
-import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
+import type { MemberFacts, UnitFacts } from '../../../src/domain/facts/observation.ts';
+import { diagnosisOf, evidenceInWords, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { logLine, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
@@ -22,14 +21,14 @@ function withM2(m2: Spec): { readonly members: readonly MemberSpec[] } {
   return { members: three({}, { m2 }) };
 }
 
-function otherCauses(members: readonly MemberSpec[]): readonly Finding[] {
+function otherCauses(members: readonly MemberSpec[]) {
   return diagnosisOf({ members }).findings.filter(({ kind }) => kind === 'crash-loop-other-cause');
 }
 
 describe('what is quoted of a unit', () => {
   const said = (facts: Partial<MemberFacts>): string => {
     const members = [{ name: 'm1', daemon: 'stopped' as const, facts }];
-    return unitEvidence(situationOf(observationOf({ members }), RELEASES).reached[0]!).text;
+    return evidenceInWords(unitEvidence(situationOf(observationOf({ members }), RELEASES).reached[0]!)).text;
   };
 
   test.each<readonly [Partial<MemberFacts>, string]>([
@@ -138,15 +137,15 @@ describe('a crash loop with another cause', () => {
     ['local_buckets', 'this release refuses storage buckets on local storage'],
     ['upgrade_path', 'its database is too old for this release'],
     ['recovery_patch_conflict', 'a patch file and a recovery tarball lie side by side'],
-    ['something_new', 'its log names a cause that has nothing to do with versions'],
-  ])('says which, of %s', (pattern, why) => {
+    ['something_new', 'the line above is the innermost error of its newest start'],
+  ])('quotes the line, and says what it means, of %s', (pattern, why) => {
     const [finding] = otherCauses(three({}, { m2: loop(pattern) }));
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m2'],
-      title: 'm2 fails at every start, and not because of versions',
+      title: `m2 fails at every start: “the line of ${pattern}”`,
     });
-    expect(finding?.cause).toContain(`LXD starts and exits again on m2: ${why}. `);
+    expect(finding?.cause).toContain(`Every start of LXD fails on m2: ${why}`);
     expect(finding?.evidence.map(({ text }) => text)[0]).toBe(`the line of ${pattern}`);
   });
 
@@ -167,14 +166,19 @@ describe('a crash loop with another cause', () => {
       { m1: loop('upgrade_path'), m2: loop('local_buckets'), m3: loop('upgrade_path') },
     );
     expect(otherCauses(members).map(({ title }) => title)).toEqual([
-      'm1 and m3 fail at every start, and not because of versions',
-      'm2 fails at every start, and not because of versions',
+      'm1 and m3 fail at every start: “the line of upgrade_path”',
+      'm2 fails at every start: “the line of local_buckets”',
     ]);
   });
 
-  test('is told of a unit that gave up, not of a daemon that has got past it', () => {
+  test('is told with the unit that gave up, and not of a daemon that has got past it', () => {
     const log = [logLine('upgrade_path', 'fatal', 'x')];
-    expect(otherCauses(three({}, { m2: { daemon: 'failed', facts: { log } } }))).toHaveLength(1);
+    const spec = { members: three({}, { m2: { daemon: 'failed', facts: { log } } }) } as const;
+    expect(otherCauses(spec.members)).toEqual([]);
+    expect(findingOf(spec, 'unit-failed-or-disabled')).toMatchObject({
+      title: 'systemd has given up starting LXD on m2: “x”',
+      next: expect.stringContaining('on m2: sudo systemctl reset-failed snap.lxd.daemon.service'),
+    });
     expect(otherCauses(three({}, { m2: { daemon: 'waiting', facts: { log } } }))).toEqual([]);
   });
 });

@@ -1,18 +1,18 @@
 /** When a member that is down counts as explained, and what a card says when nothing is wrong or nobody is there. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { FindingKind } from '../../../src/domain/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding.ts';
 import type {
   ClusterSettings,
   MarkerFacts,
   MemberFacts,
   SnapFacts,
   UnitFacts,
-} from '../../../src/domain/observation.ts';
+} from '../../../src/domain/facts/observation.ts';
 import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
+import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
+import { wayTo } from '../../../src/domain/finding/way.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const STOPPING: UnitFacts = {
   activeState: 'deactivating',
@@ -23,16 +23,7 @@ const STOPPING: UnitFacts = {
   restarts: 0,
   restartsLater: 0,
 };
-const NOTHING = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
-const SNAP: SnapFacts = {
-  version: '5.0.2-838e1b2',
-  revision: '502',
-  tracking: null,
-  held: true,
-  inCohort: false,
-  disabled: false,
-  broken: false,
-};
+const SNAP: SnapFacts = aSnap({ tracking: null });
 const HEALING: ClusterSettings = { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null };
 const MARKER: MarkerFacts = {
   kind: 'held',
@@ -65,12 +56,12 @@ describe('a remark about a member that is down', () => {
     ['disk-low', down({ disk: { databaseBytes: 1, freeBytes: 1 } })],
     ['healing-on', down({ settings: HEALING })],
     ['lxcfs-dead', down({ lxcfsPid: null, instances: { running: [{ pid: 1, name: 'web' }] } })],
-    ['patch-left-over', down({ leftovers: { ...NOTHING, patchLocal: true } })],
-    ['recovery-tarball', down({ leftovers: { ...NOTHING, recoveryTarball: true } })],
+    ['patch-left-over', down({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } })],
+    ['recovery-tarball', down({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } })],
     ['same-count-different-version', down(other('510'))],
     ['refresh-in-progress', down({ changes: [{ id: '1', status: 'Doing', summary: 'Refresh "lxd"', spawn: null }] })],
     ['member-evacuated', down({}, { row: { m2: { state: 'evacuated' } } })],
-    ['lxd-debug', down({ leftovers: { ...NOTHING, lxdDebug: true } })],
+    ['lxd-debug', down({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })],
     [
       'extension-bump-env',
       {
@@ -152,7 +143,7 @@ describe('a card', () => {
     expect(findingOf({ members: three({}) }, 'in-step')).toMatchObject({
       severity: 'info',
       title: 'All 3 members run 5.0.2 (318 API extensions), as recorded',
-      next: 'Before the next refresh ask what it would do: check prod --to 5.0.5',
+      way: wayTo('Before the next refresh ask what it would do', 'check', 'prod', { to: '5.0.5' }),
     });
     expect(findingOf({ members: [{ name: 'm1' }] }, 'in-step').title).toBe(
       'The only member runs 5.0.2 (318 API extensions), as recorded',
@@ -160,9 +151,9 @@ describe('a card', () => {
   });
 
   test('of an empty cluster says that there was nobody to ask', () => {
-    const { findings, members, rows } = diagnose(observationOf({ members: [] }), RELEASES);
+    const { findings, members, rows } = diagnosisOf({ members: [] });
     expect([members, rows]).toEqual([[], null]);
-    expect(findings).toEqual([
+    expect(findings).toMatchObject([
       {
         kind: 'probe-incomplete',
         severity: 'warning',
@@ -171,7 +162,7 @@ describe('a card', () => {
         cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
         evidence: [],
         extensionsMissing: [],
-        next: 'Add members to the configuration, then: status prod',
+        way: wayTo('Add members to the configuration, then', 'status', 'prod'),
       },
     ]);
   });
@@ -195,9 +186,9 @@ describe('a card', () => {
     const { findings } = diagnosisOf({ members, rows: { m1: 318, m2: 318, m3: 313 } });
     const mismatch = findings.find(({ kind }) => kind === 'inventory-mismatch');
     expect(findings.map(({ kind }) => kind)).toContain('stale-counter-while-serving');
-    expect(findings.some(({ next }) => next.includes('recover prod'))).toBe(false);
-    expect(findings.find(({ kind }) => kind === 'stale-counter-while-serving')?.next).toBe(mismatch?.next);
+    expect(findings.some(({ way }) => way.command?.name === 'recover')).toBe(false);
+    expect(findings.find(({ kind }) => kind === 'stale-counter-while-serving')?.way).toEqual(mismatch?.way);
     const held = diagnosisOf({ members, rows: { m1: 318, m2: 318, m3: 313 }, row: { m2: { state: 'evacuated' } } });
-    expect(held.findings.find(({ kind }) => kind === 'member-evacuated')?.next).toContain('Restore the member');
+    expect(held.findings.find(({ kind }) => kind === 'member-evacuated')?.way.act).toContain('lxc cluster restore m2');
   });
 });

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { missingNames } from '../../../src/domain/diagnose/extensions.ts';
 import { situationOf } from '../../../src/domain/diagnose/situation.ts';
-import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation.ts';
-import type { Release, ReleaseTable } from '../../../src/domain/release.ts';
+import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
+import type { Release, ReleaseTable } from '../../../src/domain/facts/release.ts';
 import { binaryOf } from '../../support/observation-spec.ts';
 import { observationOf } from '../../support/observation.ts';
 

@@ -1,6 +1,6 @@
 /** Clocks, disks, LXCFS and markers of other installations, at their limits. */
 import { describe, expect, test } from 'vitest';
-import type { MarkerFacts, MemberFacts } from '../../../src/domain/observation.ts';
+import type { MarkerFacts, MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, three, UNREACHABLE } from '../../support/observation.ts';

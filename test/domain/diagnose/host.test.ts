@@ -1,15 +1,14 @@
 /** Findings about hosts, snapd, left-overs and gaps of the probe: each kind with what makes it, and with what must not. */
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts, SnapChange } from '../../../src/domain/observation.ts';
+import type { MemberFacts, SnapChange } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 function withFacts(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving') {
   return { members: three({}, { m2: { facts, daemon } }) };
 }
-
-const NOTHING = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
 
 describe('host', () => {
   test('clock-skew between members', () => {
@@ -55,6 +54,18 @@ describe('host', () => {
     expect(kindsOf(withFacts({ marker: { ...marker, isOurs: true } }))).toEqual(['in-step']);
     expect(kindsOf(withFacts({ marker: { ...marker, isOver: true } }))).toEqual(['in-step']);
     expect(summaryOf(withFacts({ marker: { kind: 'unreadable' } }))).toEqual(['warning marker-unreadable m2']);
+  });
+
+  test('a snap that is not mounted is broken, and no other release', () => {
+    const snap = { tracking: '5.0/stable', held: true, inCohort: false, disabled: false, broken: true };
+    const unread = (revision: string) => withFacts({ snap: { ...snap, version: '-', revision } }, 'stopped');
+    for (const revision of ['502', '30131']) {
+      expect(kindsOf(unread(revision)), revision).not.toContain('same-count-different-version');
+      expect(findingOf(unread(revision), 'unit-failed-or-disabled')).toMatchObject({
+        title: 'snapd calls the LXD snap on m2 broken',
+        way: { act: expect.stringContaining(`snap-lxd-${revision}.mount`) as string },
+      });
+    }
   });
 
   test('disk-low below three databases, critical when LXD itself would stop', () => {
@@ -107,15 +118,7 @@ describe('snapd', () => {
   });
 
   test('auto-refresh-not-held beside trouble does not speak of being in step', () => {
-    const snap = {
-      version: '5.0.1-9dcf35b',
-      revision: '501',
-      tracking: null,
-      held: false,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap({ version: '5.0.1-9dcf35b', revision: '501', tracking: null, held: false });
     const spec = { members: three({ build: '5.0.1', daemon: 'crash-looping', facts: { snap } }), rows: 318 } as const;
     expect(kindsOf(spec)).toEqual(['stale-counter', 'auto-refresh-not-held']);
     expect(findingOf(spec, 'auto-refresh-not-held').title).not.toContain('In step');
@@ -124,23 +127,23 @@ describe('snapd', () => {
 
 describe('left-overs', () => {
   test('patch-left-over shows the statement', () => {
-    const spec = withFacts({ leftovers: { ...NOTHING, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } });
+    const spec = withFacts({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } });
     expect(summaryOf(spec)).toEqual(['warning patch-left-over m2']);
     expect(findingOf(spec, 'patch-left-over').evidence[0]?.text).toContain('UPDATE nodes');
-    expect(summaryOf(withFacts({ leftovers: { ...NOTHING, patchLocal: true } }))).toEqual([
+    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } }))).toEqual([
       'warning patch-left-over m2',
     ]);
   });
 
   test('an empty patch file is one too', () => {
-    expect(kindsOf(withFacts({ leftovers: { ...NOTHING, patchGlobal: '' } }))).toEqual(['patch-left-over']);
+    expect(kindsOf(withFacts({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } }))).toEqual(['patch-left-over']);
   });
 
   test('recovery-tarball, lxd-debug, extension-bump-env', () => {
-    expect(summaryOf(withFacts({ leftovers: { ...NOTHING, recoveryTarball: true } }))).toEqual([
+    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }))).toEqual([
       'warning recovery-tarball m2',
     ]);
-    expect(summaryOf(withFacts({ leftovers: { ...NOTHING, lxdDebug: true } }))).toEqual(['warning lxd-debug m2']);
+    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }))).toEqual(['warning lxd-debug m2']);
     expect(kindsOf(withFacts({ extensionBump: 0 }))).toEqual(['in-step']);
   });
 

@@ -1,12 +1,10 @@
 /** What could not be read, and where that leaves a question open. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { MemberFacts, SnapFacts } from '../../../src/domain/observation.ts';
-import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
+import type { Finding } from '../../../src/domain/finding/finding.ts';
+import type { MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
+import { diagnoseInWords, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
 
 const SILENT = { part: 'nodes', reason: 'timed-out', text: 'no\nanswer' } as const;
 
@@ -18,7 +16,7 @@ describe('an answer', () => {
   test('without facts is no answer of a probe', () => {
     const observation = observationOf({ members: three({}) });
     const members = observation.members.map((one, index) => (index === 1 ? { ...one, facts: null } : one));
-    const { findings } = diagnose({ ...observation, members }, RELEASES);
+    const { findings } = diagnoseInWords({ ...observation, members });
     expect(findings).toMatchObject([
       {
         kind: 'probe-incomplete',

@@ -1,21 +1,23 @@
 /** Whether configuration, table and hosts speak of the same members: each misfit with its sentence, and what is none. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { ClusterObservation, MemberFacts, MemberObservation, RaftNode } from '../../../src/domain/observation.ts';
-import { kindsOf } from '../../support/diagnosing.ts';
+import type {
+  ClusterObservation,
+  MemberFacts,
+  MemberObservation,
+  RaftNode,
+} from '../../../src/domain/facts/observation.ts';
+import { diagnoseInWords, kindsOf } from '../../support/diagnosing.ts';
 import { addressOf, type ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
-import { RELEASES } from '../../support/releases.ts';
 
 const FIRST = 'Lockstep must be sure which host is which member before it changes anything, and here it is not. ';
 const LAST = ' No change is made to this cluster until that is settled.';
 
-function mismatch(observation: ClusterObservation): Finding | undefined {
-  return diagnose(observation, RELEASES).findings.find(({ kind }) => kind === 'inventory-mismatch');
+function mismatch(observation: ClusterObservation) {
+  return diagnoseInWords(observation).findings.find(({ kind }) => kind === 'inventory-mismatch');
 }
 
-function sentences(finding: Finding | undefined): string {
+function sentences(finding: ReturnType<typeof mismatch>): string {
   return finding === undefined ? 'none' : finding.cause.slice(FIRST.length, -LAST.length);
 }
 
@@ -79,7 +81,9 @@ describe('a host', () => {
 
   test('that calls itself otherwise is told with both names', () => {
     const finding = mismatch(
-      observationOf({ members: three({}, { m2: { facts: { api: api({ serverName: 'other' }) } } }) }),
+      observationOf({
+        members: three({}, { m2: { facts: { api: api({ serverName: 'other' }), clusterAddress: null } } }),
+      }),
     );
     expect(finding).toMatchObject({ members: ['m2'] });
     expect(sentences(finding)).toBe('The host configured as m2 calls itself by another name in the cluster.');
@@ -118,7 +122,11 @@ describe('a host', () => {
     ],
     ['or can not be found in a list that was not read', { api: null, raft: null }, false],
   ])('is known by %s', (_, facts, isOther) => {
-    expect(ofM2(facts).includes('calls itself by another name')).toBe(isOther);
+    const elsewhere = { clusterAddress: '10.9.9.9:8443' };
+    const own = facts.api === undefined || facts.api === null ? {} : elsewhere;
+    const listed = facts.raft?.map((node) => (node.id === 2 ? { ...node, address: elsewhere.clusterAddress } : node));
+    const given = listed === undefined || own !== elsewhere ? facts : { ...facts, raft: listed };
+    expect(ofM2({ ...own, ...given }, { source: 'disk' }).includes('calls itself by another name')).toBe(isOther);
   });
 });
 
@@ -208,17 +216,22 @@ describe('the table', () => {
 describe('the list of voters', () => {
   const ghost: RaftNode = { id: 9, address: '10.0.0.9:8443', name: null, role: 'spare' };
 
-  test('with an address that has no row is told of the member that gave the table', () => {
+  const leftOver = (members) =>
+    diagnoseInWords(observationOf({ members })).findings.find(({ kind }) => kind === 'raft-node-left-over');
+
+  test('with an address that has no row leads to its removal, and not to another configuration', () => {
     const members = three({ facts: { raft: [...raft('m1', 'm2', 'm3'), ghost] } });
-    const finding = mismatch(observationOf({ members }));
-    expect(sentences(finding)).toBe(
-      "The database's own list of voters has an address without a row in the cluster's table.",
-    );
-    expect(finding?.evidence).toEqual([
-      { member: 'm1', source: 'row', at: NOW, text: 'raft node 9: 10.0.0.9:8443, spare' },
-    ]);
-    const two = three({ facts: { raft: [...raft('m1'), ghost, { ...ghost, id: 10, address: '10.0.0.10' }] } });
-    expect(sentences(mismatch(observationOf({ members: two })))).toContain('has 2 addresses without a row');
+    expect(mismatch(observationOf({ members }))).toBeUndefined();
+    expect(leftOver(members)).toMatchObject({
+      severity: 'warning',
+      members: ['m1'],
+      way: { act: 'On m1: sudo lxd cluster remove-raft-node 10.0.0.9:8443. Then' },
+      evidence: [{ member: 'm1', source: 'row', at: NOW, text: 'raft node 9: 10.0.0.9:8443, spare' }],
+    });
+    const two = three({
+      facts: { raft: [...raft('m1'), { ...ghost, role: 'voter' }, { ...ghost, id: 10, address: '10.0.0.10' }] },
+    });
+    expect(leftOver(two)).toMatchObject({ severity: 'critical', title: expect.stringContaining('2 nodes') });
   });
 
   test('of another member may lag behind, and that beside a copy is not compared', () => {
@@ -268,8 +281,7 @@ describe('the cluster certificate', () => {
 describe('several misfits', () => {
   test('are told up to four, and all are shown', () => {
     const facts = { clusterAddress: addressOf(0), api: api({ serverName: 'm1' }), clusterCertificate: 'b'.repeat(64) };
-    const ghost: RaftNode = { id: 9, address: '10.0.0.9:8443', name: null, role: 'voter' };
-    const members = three({}, { m1: { facts: { raft: [...raft('m1', 'm2', 'm3'), ghost] } }, m2: { facts } });
+    const members = three({}, { m2: { facts } });
     const finding = mismatch(observationOf({ members, row: { m3: { name: 'x' } } }));
     expect(sentences(finding)).toBe(
       'm1 and m2 lead to one and the same host: its cluster address is the same. ' +
@@ -277,7 +289,6 @@ describe('several misfits', () => {
         "The cluster address of the host configured as m2 belongs to another member's row. " +
         "m3 is configured, but has no row in the cluster's table.",
     );
-    expect(finding?.evidence.map(({ text }) => text)).toContain('raft node 9: 10.0.0.9:8443, voter');
     expect(finding?.members).toEqual(['m1', 'm2', 'm3']);
   });
 });

@@ -1,6 +1,6 @@
 /** Skew that does not show yet: rows that lie about who serves, daemons that are not what is installed, processes beside the service. */
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts } from '../../../src/domain/observation.ts';
+import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf } from '../../support/diagnosing.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { three } from '../../support/observation.ts';
@@ -30,7 +30,7 @@ describe('latent-skew', () => {
       'All looks well, but the database does not record what m2 runs: 318 API extensions, recorded 336',
     );
     expect(finding.cause).toContain(
-      "any other member that restarts takes itself for outdated and exits. The member's own restart would correct its row.",
+      "any other member that restarts thinks it is outdated and exits. The member's own restart would correct its row.",
     );
     expect(finding.evidence.map(({ member, source }) => `${member} ${source}`)).toEqual([
       'm2 api',
@@ -38,6 +38,13 @@ describe('latent-skew', () => {
       'm2 binary',
     ]);
     expect(finding.extensionsMissing).toEqual([]);
+  });
+
+  test('does not say that all looks well where somebody does not come up for it', () => {
+    const members = three({}, { m3: { daemon: 'crash-looping' } });
+    const finding = findingOf({ members, rows: { m2: 336 } }, 'latent-skew');
+    expect(finding.title).toMatch(/^The database does not record what m2 runs/);
+    expect(finding.cause).toContain('m3 compares itself with these rows and does not come up.');
   });
 
   test('of rows that differ names no single number, and one that is too low decides', () => {

@@ -10,7 +10,7 @@ import {
   WAITING_FOR_VERSIONS,
   waitsFor,
 } from '../../../src/domain/diagnose/log.ts';
-import type { LogFact, MemberFacts } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { logLine, NOW, observationOf } from '../../support/observation.ts';
 
 function withLog(...log: readonly LogFact[]): MemberFacts {
@@ -19,7 +19,7 @@ function withLog(...log: readonly LogFact[]): MemberFacts {
 
 /** `text` tells lines of one pattern apart. */
 function fatal(pattern: string, ago: number | null, text = pattern): LogFact {
-  const line = logLine(pattern, 'fatal', text, ago ?? 0);
+  const line = { ...logLine(pattern, 'fatal', text, ago ?? 0), said: null };
   return ago === null ? { ...line, at: null } : line;
 }
 

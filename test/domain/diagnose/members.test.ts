@@ -1,6 +1,6 @@
 /** Findings about reach, daemons, quorum and heartbeats: each kind with what makes it, and with what must not. */
 import { describe, expect, test } from 'vitest';
-import type { Reach } from '../../../src/domain/observation.ts';
+import type { Reach } from '../../../src/domain/facts/observation.ts';
 import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
 
@@ -75,7 +75,7 @@ describe('daemons', () => {
     expect(summaryOf({ members: three({}, { m2: { daemon: 'stopped' } }) })).toEqual(['warning daemon-down m2']);
   });
 
-  test('unit-failed-or-disabled for a disabled service that is down, not for one that serves', () => {
+  test('unit-failed-or-disabled for a disabled service that is down; of one that serves it is no more than a hint', () => {
     const off = {
       activeState: 'inactive',
       subState: 'dead',
@@ -88,7 +88,7 @@ describe('daemons', () => {
     const down = three({}, { m2: { daemon: 'stopped', facts: { unit: off } } });
     expect(summaryOf({ members: down })).toEqual(['warning unit-failed-or-disabled m2']);
     const up = { ...off, activeState: 'active', subState: 'running' };
-    expect(kindsOf({ members: three({ facts: { unit: up } }) })).toEqual(['in-step']);
+    expect(summaryOf({ members: three({ facts: { unit: up } }) })).toEqual(['info unit-failed-or-disabled m1,m2,m3']);
   });
 
   test('socket-missing: a steady process that nobody can ask', () => {
@@ -174,10 +174,13 @@ describe('quorum and heartbeat', () => {
     expect(kindsOf({ members: skewed, row: { m2: { heartbeatMs: NOW - 35_000 } } })).toEqual(['clock-skew']);
   });
 
-  test('all heartbeats old is information: everything may have started just now', () => {
-    const old = { heartbeatMs: NOW - 600_000 };
+  test.each([
+    [60_000, 'info'],
+    [2_700_000, 'warning'],
+  ])('all heartbeats old: a start explains it for some minutes, and no longer (%i ms: %s)', (ago, severity) => {
+    const old = { heartbeatMs: NOW - ago };
     expect(summaryOf({ members: three({}), row: { m1: old, m2: old, m3: old } })).toEqual([
-      'info heartbeat-stale m1,m2,m3',
+      `${severity} heartbeat-stale m1,m2,m3`,
     ]);
   });
 

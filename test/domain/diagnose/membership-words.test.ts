@@ -1,8 +1,9 @@
 /** What a member is to the cluster, for one and for several, and how that is told. */
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts, NodeRow } from '../../../src/domain/observation.ts';
-import { findingOf, kindsOf } from '../../support/diagnosing.ts';
+import type { MemberFacts, NodeRow } from '../../../src/domain/facts/observation.ts';
+import { diagnosisOf, findingOf, kindsOf } from '../../support/diagnosing.ts';
 import { three } from '../../support/observation.ts';
+import { NO_LXD } from '../../support/member-facts.ts';
 
 const api = (clustered: boolean | null): MemberFacts['api'] => ({
   version: '5.0.2',
@@ -32,27 +33,22 @@ describe('a server on its own', () => {
 
   test('is told for one and for several', () => {
     const facts = { clustered: false, nodes: null, clusterAddress: null, raft: [] };
-    expect(findingOf({ members: three({}, { m2: { facts } }) }, 'not-clustered')).toMatchObject({
+    const gone = { m1: { name: 'x1' }, m2: { name: 'x2' }, m3: { name: 'x3' } };
+    const [one] = diagnosisOf({ members: three({}, { m2: { facts } }), row: { m2: gone.m2 } }).findings.filter(
+      ({ kind }) => kind === 'not-clustered',
+    );
+    expect(one).toMatchObject({
       title: 'LXD on m2 is not part of a cluster',
       cause: expect.stringMatching(/^m2 runs LXD on its own\. /),
     });
-    expect(findingOf({ members: three({ facts }) }, 'not-clustered').cause).toMatch(
+    expect(findingOf({ members: three({ facts }), row: gone }, 'not-clustered').cause).toMatch(
       /^m1, m2 and m3 run LXD on their own\. /,
     );
   });
 });
 
 test('a host without LXD is told for one and for several', () => {
-  const facts = {
-    install: 'absent',
-    snap: null,
-    unit: null,
-    process: null,
-    ready: 'not-asked',
-    api: null,
-    binaries: [],
-  } as const;
-  const gone = { facts: { ...facts, nodes: null, clustered: null, clusterAddress: null } };
+  const gone = { facts: { ...NO_LXD, install: 'absent' } } as const;
   expect(findingOf({ members: three({}, { m2: gone }) }, 'lxd-missing').cause).toMatch(
     /^m2 answers, but there is no LXD snap/,
   );

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, three } from '../../support/observation.ts';
+import { NO_LXD } from '../../support/member-facts.ts';
 
 describe('inventory', () => {
   test('a configured member without a row, and a row without a configured member', () => {
@@ -43,7 +44,7 @@ describe('inventory', () => {
       name: null,
       role: 'voter' as const,
     }));
-    expect(kindsOf({ members: three({ facts: { raft } }) })).toEqual(['inventory-mismatch']);
+    expect(kindsOf({ members: three({ facts: { raft } }) })).toEqual(['raft-node-left-over']);
   });
 
   test('a cluster address without a port, or in capitals, is the same address', () => {
@@ -67,18 +68,7 @@ describe('inventory', () => {
 
 describe('membership', () => {
   test('lxd-missing and not-a-snap', () => {
-    const absent = {
-      install: 'absent',
-      snap: null,
-      unit: null,
-      process: null,
-      ready: 'not-asked',
-      api: null,
-      binaries: [],
-      nodes: null,
-      clustered: null,
-      clusterAddress: null,
-    } as const;
+    const absent = { ...NO_LXD, install: 'absent' } as const;
     expect(summaryOf({ members: three({}, { m2: { facts: absent } }) })).toEqual(['critical lxd-missing m2']);
     expect(summaryOf({ members: three({}, { m2: { facts: { install: 'not-a-snap' } } }) })).toEqual([
       'warning not-a-snap m2',
@@ -86,18 +76,7 @@ describe('membership', () => {
   });
 
   test('where LXD is nowhere the snap, that is the one finding: what can be read of it is no gap', () => {
-    const facts = {
-      install: 'not-a-snap',
-      snap: null,
-      unit: null,
-      process: null,
-      ready: 'not-asked',
-      api: null,
-      binaries: [],
-      nodes: null,
-      clustered: null,
-      clusterAddress: null,
-    } as const;
+    const facts = { ...NO_LXD, install: 'not-a-snap' } as const;
     expect(summaryOf({ members: three({ facts }) })).toEqual(['critical not-a-snap m1,m2,m3']);
   });
 

@@ -1,9 +1,10 @@
 /** Members that differ: who is told to be the odd one, what becomes of lower and higher ones, and which differences are harmless. */
 import { describe, expect, test } from 'vitest';
-import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation.ts';
+import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
@@ -20,15 +21,7 @@ function build(
 ): Spec {
   const path = `/snap/lxd/${revision}/bin/lxd`;
   const binary = { ...binaryOf('5.0.2'), revision, path, ...parts };
-  const snap: SnapFacts = {
-    version,
-    revision,
-    tracking: null,
-    held: true,
-    inCohort: false,
-    disabled: false,
-    broken: false,
-  };
+  const snap: SnapFacts = aSnap({ version, revision, tracking: null });
   const process = { pid: 1, exe: path, extensions: binary.extensions };
   return { facts: { binaries: [binary], snap, process, api: null, ...facts } };
 }
@@ -133,11 +126,31 @@ describe('mixed-binaries', () => {
 });
 
 describe('upgrade-waiting', () => {
+  test('says that the others follow by themselves, except own builds, which no store knows', () => {
+    const ahead = { ...build('5.0.2-b', 'x3', { extensions: 334 }), daemon: 'waiting' } as const;
+    const told = (revision: string): string => {
+      const { title, cause } = findingOf(
+        { members: ofAll(ahead, build('5.0.2-a', revision), build('5.0.2-a', revision)) },
+        'upgrade-waiting',
+      );
+      return `${title} ${cause}`;
+    };
+    expect(told('502')).toMatch(/m2 and m3 will refresh themselves within 40 s.*LXD acts by itself here/);
+    expect(told('x2')).not.toMatch(/refresh themselves|acts by itself/);
+  });
+
   test('is an unfinished upgrade alone while the lower ones run what they have', () => {
     const plain = ofAll({ daemon: 'waiting' }, { build: '5.0.1' }, { build: '5.0.1' });
     expect(kindsOf({ members: plain })).toEqual(['upgrade-waiting']);
     const stale = ofAll({ daemon: 'waiting' }, { build: '5.0.1' }, { build: '5.0.1', runs: '5.0.0' });
     expect(kindsOf({ members: stale, rows: { m3: 306 } })).toContain('mixed-binaries');
+  });
+
+  test('names only the lower ones as those who are waited for', () => {
+    const members = ofAll({ daemon: 'waiting' }, {}, { build: '5.0.1' });
+    const { title, cause, next } = findingOf({ members }, 'upgrade-waiting');
+    expect(title).toMatch(/^m1 is ahead .* and waits for m3\b/);
+    expect(`${title} ${cause} ${next}`).not.toContain('m2');
   });
 
   test('is critical without a serving lower member or without a live table', () => {
@@ -172,7 +185,8 @@ describe('upgrade-waiting', () => {
     expect(findingOf(alone(waits), 'upgrade-waiting')).toMatchObject({
       members: ['m1'],
       title: 'm1 is ahead with 5.0.2 (318 API extensions) and waits for the other members',
-      next: 'Finish the upgrade on the other members: recover prod',
+      // A recovery needs the facts of that one, too.
+      next: expect.stringMatching(/: status prod$/),
     });
     expect(kindsOf(alone())).not.toContain('upgrade-waiting');
     expect(kindsOf(alone(waits, logLine('no_leader', 'blocked', 'no known leader', 1_000)))).not.toContain(

@@ -1,14 +1,15 @@
 /** What snapd does, and what somebody left on a host: for one and for several, and what is none of it. */
 import { describe, expect, test } from 'vitest';
-import type { Leftovers, MemberFacts, SnapChange, SnapFacts } from '../../../src/domain/observation.ts';
+import type { Leftovers, MemberFacts, SnapChange, SnapFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { logLine, three } from '../../support/observation.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
 function left(parts: Partial<Leftovers>): Leftovers {
-  return { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false, ...parts };
+  return { ...NO_LEFTOVERS, ...parts };
 }
 
 function change(status: string, summary = 'Refresh "lxd" snap'): SnapChange {
@@ -27,7 +28,7 @@ describe('changes of snapd', () => {
     const states = ['Do', 'Doing', 'Undo', 'Undoing', 'Wait', 'Abort', 'Done', 'Undone', 'Error', 'Hold', ''];
     expect(
       states.filter((status) => kindsOf(m2({ changes: [change(status)] })).includes('refresh-in-progress')),
-    ).toEqual(['Do', 'Doing', 'Undo', 'Undoing', 'Wait', 'Abort']);
+    ).toEqual(['Do', 'Doing', 'Undo', 'Undoing', 'Abort']);
   });
 
   test.each([
@@ -76,16 +77,7 @@ describe('changes of snapd', () => {
 });
 
 describe('refreshes that nothing holds', () => {
-  const snap = (parts: Partial<SnapFacts> = {}): SnapFacts => ({
-    version: '5.0.2-838e1b2',
-    revision: '502',
-    tracking: null,
-    held: false,
-    inCohort: false,
-    disabled: false,
-    broken: false,
-    ...parts,
-  });
+  const snap = (parts: Partial<SnapFacts> = {}): SnapFacts => aSnap({ tracking: null, held: false, ...parts });
 
   test('are told for one and for several', () => {
     const one = findingOf(m2({ snap: snap({ tracking: '5.0/stable' }) }), 'auto-refresh-not-held');
@@ -97,7 +89,7 @@ describe('refreshes that nothing holds', () => {
     });
     expect(one.cause).toBe(
       'Automatic refreshes of the snap are not held on m2. ' +
-        'It can get another LXD at its moment, and the cluster is out of step until all have it. ' +
+        'It can get another LXD at any moment, and the cluster is out of step until all have it. ' +
         'Nothing is wrong now; a hold on all members keeps it so until you choose the moment.',
     );
     const several = findingOf({ members: three({ facts: { snap: snap() } }) }, 'auto-refresh-not-held');

@@ -1,6 +1,6 @@
 /** A member whose cluster address stands in no row: what proves it, and what is no proof. */
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts } from '../../../src/domain/observation.ts';
+import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, three } from '../../support/observation.ts';

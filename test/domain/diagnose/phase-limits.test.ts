@@ -1,7 +1,7 @@
 /** What a daemon is taken for at the edges: half-known counters, lines without times, and minutes that just are or are not over. */
 import { expect, test } from 'vitest';
 import { daemonPhase } from '../../../src/domain/diagnose/phase.ts';
-import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/facts/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf } from '../../support/observation.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { daemonPhase } from '../../../src/domain/diagnose/phase.ts';
-import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/facts/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf } from '../../support/observation.ts';
 

@@ -2,11 +2,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check.ts';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { type FindingKind, sortFindings } from '../../../src/domain/finding.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
+import { type FindingKind, sortFindings } from '../../../src/domain/finding/finding.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { diagnoseInWords } from '../../support/diagnosing.ts';
 import { anySpec } from '../../support/any-observation.ts';
+import { livedSpec } from '../../support/lived-observation.ts';
 import { observationOf } from '../../support/observation.ts';
+import { codesOf, plan } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 /** Kinds that may name a member that did not answer: about its reach, or about its row in somebody else's table. */
@@ -38,7 +41,7 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
-        const { findings, members } = diagnose(observation, RELEASES);
+        const { findings, members } = diagnoseInWords(observation);
         expect(findings.length).toBeGreaterThan(0);
         if (findings.some(({ kind }) => kind === 'in-step')) expect(findings).toHaveLength(1);
         expect(findings).toEqual(sortFindings(findings));
@@ -53,13 +56,44 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
-        for (const { title, cause, next, evidence } of diagnose(observation, RELEASES).findings) {
+        for (const { title, cause, next, evidence } of diagnoseInWords(observation).findings) {
           expect(title).toMatch(/^\S[^\n]*\S$/);
           expect(cause.length).toBeGreaterThan(40);
           expect(`${title} ${cause} ${next}`).not.toMatch(/undefined|NaN|null|\[object/);
+          // `snap start lxd.daemon` only opens the socket, and `snap revert` stops the instances.
+          expect(next).not.toMatch(/snap (?:start|revert)/);
           expect(next).toMatch(/(?:: |^)(?:doctor|(?:status|recover|explain|check) prod(?: --\S+(?: \S+)?)?)$/);
           for (const { text } of evidence) expect(text.length).toBeLessThanOrEqual(500);
         }
+      }),
+      runs,
+    );
+  });
+
+  test('no way leads to a recovery that is refused, and no refusal back to what was just typed', () => {
+    fc.assert(
+      fc.property(fc.oneof(anySpec, livedSpec), (spec) => {
+        const observation = observationOf(spec);
+        for (const { way, next } of diagnoseInWords(observation).findings) {
+          if (way.command?.name !== 'recover') continue;
+          const { strategy } = way.command.options;
+          const named = STRATEGIES.find((one) => one === strategy) ?? null;
+          expect(codesOf(plan(observation, { strategy: named })), next).toEqual([]);
+        }
+        const planned = plan(observation);
+        if (planned.kind === 'refusal') expect(planned.refusal.next).not.toMatch(/\/lxd recover prod$/);
+      }),
+      runs,
+    );
+  });
+
+  test('beside a plan every critical finding leads to one', () => {
+    fc.assert(
+      fc.property(livedSpec, (spec) => {
+        const observation = observationOf(spec);
+        if (plan(observation).kind === 'refusal') return;
+        const grave = diagnoseInWords(observation).findings.filter(({ severity }) => severity === 'critical');
+        expect(grave.filter(({ way }) => way.command?.name !== 'recover').map(({ title }) => title)).toEqual([]);
       }),
       runs,
     );
@@ -70,7 +104,7 @@ describe('diagnose, for any observation', () => {
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
         const order = observation.members.map(({ member }) => member);
-        for (const finding of diagnose(observation, RELEASES).findings) {
+        for (const finding of diagnoseInWords(observation).findings) {
           expect(finding.members).toEqual(order.filter((one) => finding.members.includes(one)));
           for (const { member } of finding.evidence) expect(order).toContain(member);
         }
@@ -85,7 +119,7 @@ describe('diagnose, for any observation', () => {
         const observation = observationOf(spec);
         const seen = withoutAnswer(observation, index);
         const gone = seen.members[index]?.member;
-        const claims = diagnose(seen, RELEASES).findings.filter(
+        const claims = diagnoseInWords(seen).findings.filter(
           ({ kind, members }) => !WITHOUT_ANSWER.has(kind) && gone !== undefined && members.includes(gone),
         );
         expect(claims).toEqual([]);
@@ -98,7 +132,7 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
-        const { findings, members } = diagnose(observation, RELEASES);
+        const { findings, members } = diagnoseInWords(observation);
         const words = findings.map((one) => `${one.title} ${one.cause} ${one.members.join(' ')}`).join(' ');
         for (const one of members) {
           if (one.reachable && one.phase !== 'serving') expect(words).toContain(one.member);
@@ -112,7 +146,7 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
-        const { findings, members, rows } = diagnose(observation, RELEASES);
+        const { findings, members, rows } = diagnoseInWords(observation);
         if (findings[0]?.kind !== 'in-step') return;
         expect(rows?.source).toBe('live');
         for (const one of members) {
@@ -127,7 +161,7 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         const observation = observationOf(spec);
-        const { findings, members } = diagnose(observation, RELEASES);
+        const { findings, members } = diagnoseInWords(observation);
         if (!findings.some(({ kind }) => kind === 'stale-counter')) return;
         expect(members.every(({ reachable, phase }) => reachable && phase !== 'serving')).toBe(true);
         expect(new Set(members.map(({ installed }) => installed?.extensions)).size).toBe(1);
@@ -140,7 +174,7 @@ describe('diagnose, for any observation', () => {
     fc.assert(
       fc.property(anySpec, fc.constantFrom('5.0.1', '5.0.4', '501', '5.21.4', 'x', '6.6'), (spec, to) => {
         const observation = observationOf(spec);
-        const diagnosis = diagnose(observation, RELEASES);
+        const diagnosis = diagnoseInWords(observation);
         const answer = checkMove(observation, diagnosis, RELEASES, to);
         if (answer.verdict !== 'safe') {
           expect(answer.order).toEqual([]);

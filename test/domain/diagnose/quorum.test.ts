@@ -1,7 +1,6 @@
 /** A lost majority and old heartbeats: what proves them, what does not, and in which words they are told. */
 import { describe, expect, test } from 'vitest';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { LogFact, MemberFacts, RaftNode, UnitFacts } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts, RaftNode, UnitFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
@@ -38,8 +37,8 @@ describe('a lost majority of voters', () => {
         "LXD's database works only while more than half of its voting members run, and that is not so now. " +
         'm2 and m3 are stopped. ' +
         'm1 can read and change nothing until enough voters are back; running instances go on. ' +
-        'This is not a question of versions, and "recover-from-quorum-loss" is not the answer to it: it throws the other members\' votes away.',
-      next: 'Bring the missing voters back, then: status prod',
+        'This is not a question of versions.',
+      next: 'Start LXD on m2 and m3, then: status prod',
     });
     expect(
       findingOf({ members, source: 'disk' }, 'quorum-lost').evidence.map(({ member, text }) => `${member} ${text}`),
@@ -128,7 +127,7 @@ describe('a lost majority of voters', () => {
 describe('a daemon that says that it finds no leader', () => {
   const silent = { nodes: null, raft: null } as const;
   const said = (text: string) => [{ part: 'nodes', reason: 'failed', text }] as const;
-  const lost = (daemon: 'serving' | 'waiting', facts: Partial<MemberFacts>): readonly Finding[] => {
+  const lost = (daemon: 'serving' | 'waiting', facts: Partial<MemberFacts>) => {
     const spec: ObservationSpec = { members: [{ name: 'm1', daemon, facts: { ...silent, ...facts } }], rows: null };
     return kindsOf(spec).includes('quorum-lost') ? [findingOf(spec, 'quorum-lost')] : [];
   };
@@ -146,14 +145,14 @@ describe('a daemon that says that it finds no leader', () => {
     const failedParts = [...said('permission denied'), ...said('sql:\nno known leader')];
     const [finding] = lost('serving', { failedParts });
     expect(finding?.evidence).toEqual([{ member: 'm1', source: 'api', at: NOW, text: 'sql: no known leader' }]);
-    expect(finding?.title).toBe('m1 finds no leader of the database: the majority of voters is missing');
+    expect(finding?.title).toBe('m1 runs, but has found no leader of the database');
     expect(finding?.cause).not.toMatch(/stopped|is not known/);
   });
 
   test('is told of several', () => {
     const facts = { ...silent, failedParts: said('no known leader') };
     const { title } = findingOf({ members: three({ facts }), rows: null }, 'quorum-lost');
-    expect(title).toBe('m1, m2 and m3 find no leader of the database: the majority of voters is missing');
+    expect(title).toBe('m1, m2 and m3 run, but have found no leader of the database');
   });
 
   test.each<readonly [string, LogFact, boolean]>([

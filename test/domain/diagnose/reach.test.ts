@@ -1,7 +1,6 @@
 /** Members that did not answer: what the cluster itself last heard of them, and from which clock that is counted. */
 import { describe, expect, test } from 'vitest';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { ClusterSettings, Reach } from '../../../src/domain/observation.ts';
+import type { ClusterSettings, Reach } from '../../../src/domain/facts/observation.ts';
 import { findingOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, three, UNREACHABLE } from '../../support/observation.ts';
@@ -10,7 +9,7 @@ function settings(offlineThresholdS: number | null): ClusterSettings {
   return { offlineThresholdS, healingThresholdS: null, shutdownTimeoutMin: null };
 }
 
-function lostM3(heartbeatAgo: number | null, spec: Partial<ObservationSpec> = {}): Finding {
+function lostM3(heartbeatAgo: number | null, spec: Partial<ObservationSpec> = {}) {
   const heartbeatMs = heartbeatAgo === null ? null : NOW - heartbeatAgo;
   const members = three({}, { m3: { reach: UNREACHABLE } });
   return findingOf({ members, row: { m3: { heartbeatMs } }, ...spec }, 'member-unreachable');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { chooseRows, disagreeingReads } from '../../../src/domain/diagnose/rows.ts';
-import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/facts/observation.ts';
 import { NOW, observationOf } from '../../support/observation.ts';
 
 function table(override: Partial<NodesTable> = {}, count = 318): NodesTable {

@@ -4,6 +4,7 @@ import { NOW, observationOf, three, UNREACHABLE } from '../../support/observatio
 import { diagnosisOf, findingOf, summaryOf } from '../../support/diagnosing.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 describe('scenarios', () => {
   test('a healthy cluster is in step, and that is all that is said', () => {
@@ -102,14 +103,7 @@ describe('scenarios', () => {
   });
 
   test('advice alone keeps "in step" in its title and stands without in-step', () => {
-    const snap = {
-      version: '5.0.2-838e1b2',
-      revision: '502',
-      tracking: '5.0/stable',
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap();
     const spec = { members: three({ facts: { snap: { ...snap, held: false } } }) };
     expect(summaryOf(spec)).toEqual(['info auto-refresh-not-held m1,m2,m3']);
     expect(findingOf(spec, 'auto-refresh-not-held').title).toMatch(/^In step\. /);

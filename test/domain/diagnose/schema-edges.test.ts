@@ -1,6 +1,6 @@
 /** Schemas at their edges: what raises one, who is below, and which way numbers must point to contradict each other. */
 import { describe, expect, test } from 'vitest';
-import type { LogFact, MemberFacts } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf, three } from '../../support/observation.ts';

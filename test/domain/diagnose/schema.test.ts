@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 describe('schema', () => {
   test('schema-newer from a fatal line, when the table could not be read', () => {
@@ -61,15 +62,7 @@ describe('schema', () => {
 });
 
 describe('unknown-version', () => {
-  const snap = {
-    version: 'git-1a2b3c4',
-    revision: 'x1',
-    tracking: null,
-    held: true,
-    inCohort: false,
-    disabled: false,
-    broken: false,
-  };
+  const snap = aSnap({ version: 'git-1a2b3c4', revision: 'x1', tracking: null });
 
   test('no source gives a count: ask, never guess', () => {
     const facts = { snap, binaries: [], process: null, api: null };

@@ -1,7 +1,7 @@
 /** What the first look makes of an observation: whose facts count, by which clock, and which failure is the present one. */
 import { describe, expect, test } from 'vitest';
 import { currentFatal, memberNow, type Situation, situationOf } from '../../../src/domain/diagnose/situation.ts';
-import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domain/observation.ts';
+import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domain/facts/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

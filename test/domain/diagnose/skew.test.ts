@@ -13,7 +13,7 @@ import {
   rowsAbove,
   schemaAbove,
 } from '../../../src/domain/diagnose/skew.ts';
-import type { MemberFacts } from '../../../src/domain/observation.ts';
+import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

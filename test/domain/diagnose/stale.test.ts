@@ -1,9 +1,10 @@
 /** Counts in the table that no binary has any more: who is told of it, in which numbers, and when it is not claimed. */
 import { describe, expect, test } from 'vitest';
-import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation.ts';
+import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, three } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
@@ -24,11 +25,11 @@ describe('a stale counter', () => {
     expect(finding.title).toBe(
       'Every member runs 5.0.1 (313 API extensions), but the database still records 318 and 340',
     );
-    expect(finding.cause).toContain('it sees rows with 318 and 340, takes itself for outdated');
+    expect(finding.cause).toContain('it sees rows with 318 and 340, thinks it is outdated');
     expect(finding.cause).toContain('until the recorded number is lowered to 313.');
     expect(finding.extensionsMissing).toHaveLength(27);
     const one = findingOf({ members: three(LOOP), rows: { m2: 318 } }, 'stale-counter');
-    expect(one.cause).toContain('it sees a row with 318, takes itself');
+    expect(one.cause).toContain('it sees a row with 318, thinks it');
   });
 
   test('of members with several labels names their number alone', () => {
@@ -85,7 +86,7 @@ describe('a stale counter while somebody serves', () => {
     });
     expect(finding.cause).toBe(
       'Every member has the same LXD, yet the database records a higher number of API extensions in one row. ' +
-        "m3 can't start: it sees the higher row, takes itself for outdated and exits. " +
+        "m3 can't start: it sees the higher row, thinks it is outdated and exits. " +
         'm1 and m2 would fail in the same way at the next restart, so do not restart anything now. ' +
         'Since somebody serves, the rows can be corrected in the live database.',
     );
@@ -155,7 +156,7 @@ describe('a stale counter while somebody serves', () => {
 describe('a version that heals itself', () => {
   const FIXED = { build: '5.21.4', daemon: 'waiting' } as const satisfies Spec;
 
-  test('corrects the rows when all have it, and is only then promised', () => {
+  test('corrects the rows when all have it, also of a build whose label says nothing', () => {
     const spec: ObservationSpec = { members: three(FIXED), rows: 442 };
     expect(findingOf({ ...spec, source: 'disk' }, 'self-healing-version')).toMatchObject({
       severity: 'warning',
@@ -163,19 +164,11 @@ describe('a version that heals itself', () => {
       extensionsMissing: [],
     });
     const unlabelled: Partial<MemberFacts> = {
-      snap: {
-        version: 'git',
-        revision: '38767',
-        tracking: null,
-        held: true,
-        inCohort: false,
-        disabled: false,
-        broken: false,
-      },
+      snap: aSnap({ version: 'git', revision: '38767', tracking: null }),
     };
     const partly = three(FIXED, { m3: { ...FIXED, facts: unlabelled } });
-    expect(kindsOf({ members: partly, rows: 442, source: 'disk' })).toContain('stale-counter');
-    expect(kindsOf({ members: partly, rows: 442, source: 'disk' })).not.toContain('self-healing-version');
+    expect(kindsOf({ members: partly, rows: 442, source: 'disk' })).toContain('self-healing-version');
+    expect(kindsOf({ members: partly, rows: 442, source: 'disk' })).not.toContain('stale-counter');
   });
 
   test('says nothing of rows while somebody serves', () => {

@@ -5,15 +5,16 @@ import {
   askCommand,
   fixedIn,
   type MoveTarget,
-  presentSeries,
   type TargetAnswer,
   targetOf,
 } from '../../../src/domain/diagnose/target.ts';
-import type { BinaryFacts, SnapFacts } from '../../../src/domain/observation.ts';
-import type { ReleaseTable } from '../../../src/domain/release.ts';
+import type { BinaryFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
+import { presentSeries, type ReleaseTable } from '../../../src/domain/facts/release.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
+import { commandWords } from '../../../src/domain/finding/way.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 function situation(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): Situation {
   return situationOf(observationOf({ members }), releases);
@@ -25,12 +26,12 @@ function answer(members: ObservationSpec['members'], to: string, releases: Relea
 
 function known(members: ObservationSpec['members'], to: string, releases: ReleaseTable = RELEASES): MoveTarget {
   const found = answer(members, to, releases);
-  if (found.kind !== 'known') throw new Error(found.reason);
+  if (found.kind !== 'known') throw new Error(found.reason.of);
   return found.target;
 }
 
 function snap(version: string, revision: string): SnapFacts {
-  return { version, revision, tracking: null, held: true, inCohort: false, disabled: false, broken: false };
+  return aSnap({ version, revision, tracking: null });
 }
 
 /** A member with that binary beside the one it has. */
@@ -68,7 +69,7 @@ describe('a version', () => {
       extensions: 320,
       schema: 61,
       names: ['a'],
-      notes: ['The build of 5.0.2 on the members has 320 API extensions, not the 318 of the release.'],
+      notes: [{ of: 'other-count', version: '5.0.2', extensions: 320, usual: 318 }],
     });
   });
 
@@ -83,12 +84,12 @@ describe('a version', () => {
   });
 
   test.each([
-    ['5.0.99', 'This version is not in the table of releases, and no number is guessed for it.'],
-    ['latest', 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
-    ['x12y', 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
-    ['502 503', 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
-  ])('"%s" is unknown, with the reason', (to, reason) => {
-    expect(answer(three({}), to)).toEqual({ kind: 'unknown', reason });
+    ['5.0.99', 'unlisted'],
+    ['latest', 'no-version'],
+    ['x12y', 'no-version'],
+    ['502 503', 'no-version'],
+  ])('"%s" is unknown, with the reason', (to, of) => {
+    expect(answer(three({}), to)).toEqual({ kind: 'unknown', reason: { of } });
   });
 });
 
@@ -113,27 +114,23 @@ describe('a revision', () => {
 
   test('that only some keep must be downloaded on the others', () => {
     const some = three({}, { m2: { kept: ['5.0.1'] } });
-    const note = 'Not every member keeps this revision: snapd must download it there first.';
+    const note = { of: 'not-downloaded' };
     expect(known(some, '501').notes).toEqual([note]);
     expect(known(three({ kept: ['5.0.1'] }, { m3: { reach: UNREACHABLE } }), '501').notes).toEqual([note]);
   });
 
   test.each<readonly [string, ObservationSpec['members'], string]>([
-    ['that nobody keeps', three({}), 'No member that answered keeps this revision'],
-    [
-      'whose binary could not be read',
-      three(keeps({ extensions: null })),
-      'No member that answered keeps this revision',
-    ],
-    ['with two counts', three(keeps({}), { m2: keeps({ extensions: 314 }) }), 'Members have different binaries'],
-    ['with two schemas', three(keeps({}), { m2: keeps({ schema: 61 }) }), 'Members have different binaries'],
+    ['that nobody keeps', three({}), 'no-binary'],
+    ['whose binary could not be read', three(keeps({ extensions: null })), 'no-binary'],
+    ['with two counts', three(keeps({}), { m2: keeps({ extensions: 314 }) }), 'several-binaries'],
+    ['with two schemas', three(keeps({}), { m2: keeps({ schema: 61 }) }), 'several-binaries'],
     [
       'in a cluster of two architectures',
       three(keeps({}), { m3: { facts: { architecture: 'aarch64' } } }),
-      'The members have different architectures',
+      'several-architectures',
     ],
-  ])('%s is unknown', (_, members, reason) => {
-    expect(answer(members, '501')).toEqual({ kind: 'unknown', reason: expect.stringContaining(reason) });
+  ])('%s is unknown', (_, members, of) => {
+    expect(answer(members, '501')).toEqual({ kind: 'unknown', reason: { of } });
   });
 
   test('fits the releases with its numbers, of the members’ own series', () => {
@@ -172,10 +169,12 @@ describe('a revision', () => {
 });
 
 describe('the series that are present', () => {
+  const presentOf = (members: ObservationSpec['members']) => presentSeries(RELEASES, situation(members).reached);
+
   test('are those of the members that answered, each once', () => {
-    expect(presentSeries(situation(three({}, { m3: { build: '5.4' } })))).toEqual(['5.0', '5']);
-    expect(presentSeries(situation(three({ build: '5.4' }, { m3: { reach: UNREACHABLE } })))).toEqual(['5']);
-    expect(presentSeries(situation(three({ facts: { snap: null } })))).toEqual([]);
+    expect(presentOf(three({}, { m3: { build: '5.4' } }))).toEqual(['5.0', '5']);
+    expect(presentOf(three({ build: '5.4' }, { m3: { reach: UNREACHABLE } }))).toEqual(['5']);
+    expect(presentOf(three({ facts: { snap: null } }))).toEqual([]);
   });
 
   test('have a first release that waits instead of failing, or none', () => {
@@ -200,12 +199,12 @@ describe('the command that asks about a move', () => {
     ['or nothing, without a series or a schema to go by', unlabelled, 0, 'explain prod'],
     ['or nothing, when no release knows the schema', () => three({}), 99, 'explain prod'],
   ])('%s', (_, members, schema, command) => {
-    expect(askCommand(situation(members()), schema)).toBe(command);
+    expect(commandWords(askCommand(situation(members()), schema))).toBe(command);
   });
 
   test('names no candidate of a release', () => {
     const [plain] = RELEASES.releases.filter(({ version }) => version === '5.0.5');
     const releases = { ...RELEASES, releases: [...RELEASES.releases, { ...plain!, version: '5.0.6~candidate' }] };
-    expect(askCommand(situation(three({}), releases))).toBe('check prod --to 5.0.5');
+    expect(commandWords(askCommand(situation(three({}), releases)))).toBe('check prod --to 5.0.5');
   });
 });

@@ -2,21 +2,23 @@
 import { describe, expect, test } from 'vitest';
 import {
   binaryEvidence,
-  describeInstalled,
-  listOf,
+  buildOf,
   logEvidence,
   oneLine,
   releaseWord,
   rowEvidence,
   runningEvidence,
   sshEvidence,
-  verb,
 } from '../../../src/domain/diagnose/text.ts';
+import { listOf } from '../../../src/words/grammar.ts';
 import { type Situation, situationOf } from '../../../src/domain/diagnose/situation.ts';
-import type { MemberFacts, Reach, SnapFacts } from '../../../src/domain/observation.ts';
+import type { MemberFacts, Reach, SnapFacts } from '../../../src/domain/facts/observation.ts';
+import { buildWords } from '../../../src/words/grammar.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { aSnap } from '../../support/member-facts.ts';
+import { evidenceInWords } from '../../support/diagnosing.ts';
 
 function situation(spec: ObservationSpec): Situation {
   return situationOf(observationOf(spec), RELEASES);
@@ -27,7 +29,7 @@ function viewOf(spec: Omit<MemberSpec, 'name'>): Situation['reached'][number] {
 }
 
 function snap(version: string): SnapFacts {
-  return { version, revision: '502', tracking: null, held: true, inCohort: false, disabled: false, broken: false };
+  return aSnap({ version, tracking: null });
 }
 
 const UNREAD: Partial<MemberFacts> = { binaries: [], process: null, api: null };
@@ -44,10 +46,6 @@ describe('a list of names', () => {
   ])('%j', (words, text) => {
     expect(listOf(words)).toBe(text);
   });
-
-  test('goes with a verb in the right number', () => {
-    expect([0, 1, 2].map((count) => verb(count, 'runs', 'run'))).toEqual(['run', 'runs', 'run']);
-  });
 });
 
 describe('what a member has', () => {
@@ -58,7 +56,7 @@ describe('what a member has', () => {
     ['nothing that is known', { ...UNREAD, snap: snap('git-1') }, 'an unknown release'],
     ['no snap that could be read', { ...UNREAD, snap: null }, 'an unknown release'],
   ])('%s', (_, facts, words) => {
-    expect(describeInstalled(viewOf({ daemon: 'stopped', facts }))).toBe(words);
+    expect(buildWords(buildOf(viewOf({ daemon: 'stopped', facts })))).toBe(words);
   });
 
   test('is a release by its number alone: the rest of a version is remote text', () => {
@@ -81,7 +79,8 @@ describe('remote text', () => {
 describe('evidence', () => {
   test('of a log has the line and its own time', () => {
     const line = { ...logLine('no_leader', 'blocked', 'no\nleader'), at: 7 };
-    expect(logEvidence(viewOf({}).member, line)).toEqual({ member: 'm1', source: 'log', at: 7, text: 'no leader' });
+    const evidence = evidenceInWords(logEvidence(viewOf({}).member, line));
+    expect(evidence).toEqual({ member: 'm1', source: 'log', at: 7, text: 'no leader' });
   });
 
   test.each<readonly [Reach, string]>([
@@ -89,7 +88,7 @@ describe('evidence', () => {
     [{ kind: 'timed-out', text: 'after 10 s' }, 'timed-out: after 10 s'],
   ])('of the login says %o', (reach, text) => {
     const [view] = situation({ members: [{ name: 'm1', reach }] }).members;
-    expect(sshEvidence(view!)).toEqual({ member: 'm1', source: 'ssh', at: NOW, text });
+    expect(evidenceInWords(sshEvidence(view!))).toEqual({ member: 'm1', source: 'ssh', at: NOW, text });
   });
 
   test.each<readonly [string, Omit<MemberSpec, 'name'>, string]>([
@@ -120,21 +119,22 @@ describe('evidence', () => {
       'unknown version (rev unknown): number of extensions unknown',
     ],
   ])('of a binary tells its number %s', (_, spec, text) => {
-    const evidence = binaryEvidence(viewOf(spec));
-    expect(evidence).toMatchObject({ member: 'm1', source: 'binary', at: NOW });
-    expect(evidence.text).toBe(text);
+    const evidence = evidenceInWords(binaryEvidence(viewOf(spec)));
+    expect(evidence).toEqual({ member: 'm1', source: 'binary', at: NOW, text });
   });
 
   test('of a binary names the member with the same revision as its source', () => {
     const members = three({}, { m1: { daemon: 'stopped', facts: { binaries: [] } } });
-    expect(binaryEvidence(situation({ members }).members[0]!).text).toContain(
+    expect(evidenceInWords(binaryEvidence(situation({ members }).members[0]!)).text).toContain(
       '(as on a member with the same revision)',
     );
   });
 
   test('of a running daemon has its program where that is known', () => {
     const said = (facts: Partial<MemberFacts>, daemon: MemberSpec['daemon'] = 'serving'): readonly string[] =>
-      runningEvidence(viewOf({ daemon, facts })).map(({ source, text }) => `${source}: ${text}`);
+      runningEvidence(viewOf({ daemon, facts }))
+        .map(evidenceInWords)
+        .map(({ source, text }) => `${source}: ${text}`);
     expect(said({})).toEqual(['api: running daemon: 318 extensions (/snap/lxd/502/bin/lxd)']);
     expect(said({ process: null })).toEqual(['api: running daemon: 318 extensions']);
     expect(said({ process: { pid: 1, exe: null, extensions: 313 } }, 'waiting')).toEqual([
@@ -146,13 +146,13 @@ describe('evidence', () => {
   test('of rows says what each has, in which state, and whether it is a copy', () => {
     const row = { m2: { state: 'evacuated' }, m3: { state: 'pending', name: 'stranger' } } as const;
     const live = situation({ members: three({}), row });
-    expect(rowEvidence(live, live.rows!.rows)).toEqual([
+    expect(rowEvidence(live, live.rows!.rows).map(evidenceInWords)).toEqual([
       { member: 'm1', source: 'row', at: NOW, text: 'm1: schema 60, api_extensions 318' },
       { member: 'm2', source: 'row', at: NOW, text: 'm2: schema 60, api_extensions 318, evacuated' },
       { member: 'm1', source: 'row', at: NOW, text: 'stranger: schema 60, api_extensions 318, pending' },
     ]);
     const copy = situation({ members: three({}), source: 'disk' });
-    expect(rowEvidence(copy, copy.rows!.rows.slice(2))).toEqual([
+    expect(rowEvidence(copy, copy.rows!.rows.slice(2)).map(evidenceInWords)).toEqual([
       {
         member: 'm3',
         source: 'row',

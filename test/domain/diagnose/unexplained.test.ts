@@ -2,13 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import { situationOf } from '../../../src/domain/diagnose/situation.ts';
 import { unexplainedDown } from '../../../src/domain/diagnose/unexplained.ts';
-import type { Finding } from '../../../src/domain/finding.ts';
+import { inWords } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function unexplained(spec: ObservationSpec, ...named: readonly string[]): readonly Finding[] {
-  return unexplainedDown(situationOf(observationOf(spec), RELEASES), new Set(named));
+function unexplained(spec: ObservationSpec, ...named: readonly string[]) {
+  const found = unexplainedDown(situationOf(observationOf(spec), RELEASES), new Set(named));
+  return found.map(inWords);
 }
 
 function titles(spec: ObservationSpec, ...named: readonly string[]): readonly string[] {

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 describe('stale-counter', () => {
   test('also when the unit has given up, and when only one row is too high', () => {
@@ -133,7 +134,7 @@ describe('latent-skew', () => {
   test('a row above what the member runs traps the others', () => {
     const spec = { members: three({}), rows: { m1: 336 } } as const;
     expect(findingOf(spec, 'latent-skew').members).toEqual(['m1']);
-    expect(findingOf(spec, 'latent-skew').cause).toContain('takes itself for outdated');
+    expect(findingOf(spec, 'latent-skew').cause).toContain('thinks it is outdated');
   });
 
   test('only a live table can say so', () => {
@@ -174,20 +175,12 @@ describe('running-differs-from-installed', () => {
 describe('same-count-different-version', () => {
   test('5.0.1 and 5.2 count the same with different features', () => {
     const spec = { members: three({ build: '5.0.1' }, { m3: { build: '5.2' } }) };
-    expect(summaryOf(spec)).toEqual(['warning same-count-different-version m3']);
+    expect(summaryOf(spec)).toEqual(['warning same-count-different-version m3', 'warning channel-differs m3']);
     expect(findingOf(spec, 'same-count-different-version').cause).toContain('are not the same');
   });
 
   test('another build of one release is information', () => {
-    const snap = {
-      version: '5.0.2-0000000',
-      revision: '503',
-      tracking: null,
-      held: true,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap({ version: '5.0.2-0000000', revision: '503', tracking: null });
     const binary = {
       revision: '503',
       path: '/snap/lxd/503/bin/lxd',
@@ -202,15 +195,7 @@ describe('same-count-different-version', () => {
   });
 
   test('other revisions on another architecture are the same build', () => {
-    const snap = {
-      version: '5.0.2-838e1b2',
-      revision: '777',
-      tracking: null,
-      held: true,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap({ revision: '777', tracking: null });
     const binary = {
       revision: '777',
       path: '/snap/lxd/777/bin/lxd',

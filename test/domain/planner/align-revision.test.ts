@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { RefusalCode } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import {
@@ -35,28 +35,53 @@ describe('align-revision', () => {
     const planned = plan(downgradedOne());
     expect(planned.kind === 'plan' && planned.recommended && planned.plan.strategy).toBe('align-revision');
     expect(refreshesOf(downgradedOne())).toEqual(['m3 32455']);
-    expect(kindsOf(downgradedOne())).toEqual(['back-up', 'refresh', 'await-ready']);
+    expect(kindsOf(downgradedOne())).toEqual(['back-up', 'ask-snapd', 'refresh', 'await-ready']);
   });
 
   test('finishes an upgrade on the rest, side by side, and never touches the member that waits', () => {
     expect(refreshesOf(upgradeWaiting())).toEqual(['m2 32455', 'm3 32455']);
-    const [, refresh] = requirePlan(plan(upgradeWaiting())).stages;
-    expect(refresh?.steps.map(({ id }) => id)).toEqual(['2-refresh', '2-refresh']);
+    const [, , refresh] = requirePlan(plan(upgradeWaiting())).stages;
+    expect(refresh?.steps.map(({ id }) => id)).toEqual(['3-refresh', '3-refresh']);
   });
 
   test('puts the one that is ahead back when that was asked for, without SQL', () => {
     for (const to of ['5.21.2', '30131', '5.21.2-2f4ba6b']) {
       expect(refreshesOf(upgradeWaiting(), { to }), to).toEqual(['m1 30131']);
-      expect(kindsOf(upgradeWaiting(), { to }), to).toEqual(['back-up', 'refresh', 'await-ready']);
+      expect(kindsOf(upgradeWaiting(), { to }), to).toEqual(['back-up', 'ask-snapd', 'refresh', 'await-ready']);
     }
+  });
+
+  test.each(['Doing', 'Abort'])('first ends a change of the snap that hangs on a member to move (%s)', (status) => {
+    const changes = doing.map((change) => ({ ...change, status }));
+    const held = upgradeWaiting({ m1: { facts: { changes } } });
+    const made = requirePlan(plan(held, { strategy: 'align-revision', to: '5.21.2' }));
+    expect(made.stages.map(({ steps }) => steps.map(({ member, call }) => `${member} ${call.kind}`))).toEqual([
+      ['m1 back-up', 'm2 back-up', 'm3 back-up'],
+      ['m1 end-change'],
+      ['m1 ask-snapd'],
+      ['m1 refresh'],
+      ['m1 await-ready', 'm2 await-ready', 'm3 await-ready'],
+    ]);
+    expect(made.warnings[0]).toContain('A change of the snap hangs on m1');
+    // Where the others follow, it ends by itself.
+    expect(kindsOf(held)).not.toContain('end-change');
+  });
+
+  test('one that went down to a release with the fix waits, and goes up again whatever snapd does there', () => {
+    const lower = { build: '5.21.4', daemon: 'waiting', facts: { changes: doing } } as const;
+    const planned = plan(observationOf({ members: three({ build: '5.21.5' }, { m3: lower }) }));
+    expect(planned.kind === 'plan' && planned.recommended && planned.plan.strategy).toBe('align-revision');
+    expect(requirePlan(planned).stages[1]?.steps.map(({ member, call }) => [member, call.kind])).toEqual([
+      ['m3', 'end-change'],
+    ]);
   });
 
   test('puts two back in one plan with the correction of their rows through the one that serves', () => {
     const two = upgradeWaiting({ m2: { build: '5.21.3', kept: ['5.21.2'], daemon: 'waiting' } });
     expect(refreshesOf(two, { to: '5.21.2' })).toEqual(['m1 30131', 'm2 30131']);
-    expect(kindsOf(two, { to: '5.21.2' })).toEqual(['back-up', 'refresh', 'run-sql', 'await-ready']);
+    expect(kindsOf(two, { to: '5.21.2' })).toEqual(['back-up', 'ask-snapd', 'refresh', 'run-sql', 'await-ready']);
     const made = requirePlan(plan(two, { strategy: 'align-revision', to: '5.21.2' }));
-    expect(made.stages[2]!.steps.map(({ member, call }) => [member, call])).toEqual([
+    expect(made.stages[3]!.steps.map(({ member, call }) => [member, call])).toEqual([
       [
         'm3',
         {
@@ -115,14 +140,8 @@ test.each<[RefusalCode, string, ClusterObservation, Partial<PlanInput>]>([
   ['unknown-version', 'a version that nobody has', downgradedOne(), { to: '5.21.4' }],
   ['unknown-version', 'a word that is no version', downgradedOne(), { to: 'latest' }],
   [
-    'refresh-in-progress',
-    'the waiting member is held by its own change',
-    upgradeWaiting({ m1: { facts: { changes: doing } } }),
-    { to: '5.21.2' },
-  ],
-  [
-    'crossing-tracks',
-    'the members follow different tracks',
+    'schema-newer',
+    'one member went to another track, and the database with it',
     observationOf({ members: three({ build: '5.0.2' }, { m1: { build: '5.21.2', daemon: 'waiting' } }) }),
     {},
   ],

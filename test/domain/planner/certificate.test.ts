@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { STRATEGIES } from '../../../src/domain/plan.ts';
+import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { diagnoseInWords } from '../../support/diagnosing.ts';
 import { codesOf, downgradedAll, plan } from '../../support/planning.ts';
-import { RELEASES } from '../../support/releases.ts';
 
 const OTHER = { facts: { clusterCertificate: 'bad'.padEnd(64, '0') } };
 
@@ -15,7 +14,7 @@ describe('another cluster certificate', () => {
   });
 
   test('is named with its member, and a certificate that could not be read is no other one', () => {
-    const found = diagnose(downgradedAll({ m2: OTHER }), RELEASES).findings.find(
+    const found = diagnoseInWords(downgradedAll({ m2: OTHER })).findings.find(
       ({ kind }) => kind === 'inventory-mismatch',
     );
     expect(found?.members).toEqual(['m2']);

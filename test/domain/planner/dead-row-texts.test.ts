@@ -1,16 +1,16 @@
 /** What keeps Lockstep from giving a member up or from undoing a run, to the word, and what is said where nothing does. */
 import { expect, test } from 'vitest';
-import { requireRunId } from '../../../src/domain/ids.ts';
-import type { ClusterObservation, MemberFacts, NodeRow, Reach } from '../../../src/domain/observation.ts';
-import type { Planned } from '../../../src/domain/plan.ts';
+import { requireRunId } from '../../../src/domain/base/ids.ts';
+import type { ClusterObservation, MemberFacts, NodeRow, Reach } from '../../../src/domain/facts/observation.ts';
+import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { align, clusterOf, snapOf, upgraded, withDatabaseSchema, type Each } from '../../support/moving.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';
 import { told, toldSteps, toldWords } from '../../support/told.ts';
+import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
-const CLEAN = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
 
 function unblock(make: () => ClusterObservation): () => Planned {
@@ -135,7 +135,7 @@ function undoGivenUp(make: () => ClusterObservation): () => Planned {
 }
 
 const file = (mark: string) => ({
-  facts: { leftovers: { ...CLEAN, patchGlobal: `${mark}\nUPDATE nodes SET schema=1;\n` } },
+  facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: `${mark}\nUPDATE nodes SET schema=1;\n` } },
 });
 const OURS = file('-- lockstep rfirst1');
 

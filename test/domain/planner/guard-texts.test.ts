@@ -6,14 +6,13 @@ import type {
   MemberFacts,
   Reach,
   SnapChange,
-} from '../../../src/domain/observation.ts';
-import type { Planned } from '../../../src/domain/plan.ts';
+} from '../../../src/domain/facts/observation.ts';
+import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing, stoppedAll } from '../../support/planning.ts';
 import { told } from '../../support/told.ts';
-
-const CLEAN = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
+import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 /** The named members with these facts, all crash-looping on 5.21.2 below rows of 402. */
 function on(names: string, facts: Partial<MemberFacts>): () => Planned {
@@ -36,10 +35,10 @@ test('left-overs, unclear daemons and full disks', async () => {
   await expect(
     told({
       'left-overs not read': on('m1 m3', { leftovers: null }),
-      'a patch file': on('m2', { leftovers: { ...CLEAN, patchGlobal: 'x' } }),
-      'a patch file of the local database': on('m1 m2 m3', { leftovers: { ...CLEAN, patchLocal: true } }),
-      'a recovery tarball': on('m1 m3', { leftovers: { ...CLEAN, recoveryTarball: true } }),
-      'lxd.debug': on('m1 m2', { leftovers: { ...CLEAN, lxdDebug: true } }),
+      'a patch file': on('m2', { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }),
+      'a patch file of the local database': on('m1 m2 m3', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
+      'a recovery tarball': on('m1 m3', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
+      'lxd.debug': on('m1 m2', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
       'a daemon of which nothing is clear': on('m2 m3', { unit: null, ready: 'no-answer' }),
       'one crash loop with another cause': on('m2', { log: [] }),
       'two crash loops with another cause': on('m2 m3', { log: [] }),

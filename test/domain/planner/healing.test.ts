@@ -1,13 +1,21 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { Plan, Strategy } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { Plan, Strategy } from '../../../src/domain/plan/plan.ts';
 import { observationOf, three } from '../../support/observation.ts';
-import { codesOf, downgradedAll, plan, putBackWhileServing, requirePlan, stoppedAll } from '../../support/planning.ts';
+import {
+  codesOf,
+  downgradedAll,
+  plan,
+  putBackWhileServing,
+  requirePlan,
+  stoppedAll,
+  type ToldPlan,
+} from '../../support/planning.ts';
 
 const ON = { facts: { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } } };
 const ALL_ON = { m1: ON, m2: ON, m3: ON };
 
-function planOf(observation: ClusterObservation, strategy: Strategy | null = null): Plan {
+function planOf(observation: ClusterObservation, strategy: Strategy | null = null): ToldPlan {
   return requirePlan(plan(observation, { strategy }));
 }
 
@@ -40,7 +48,7 @@ describe('automatic healing in a plan', () => {
   test('is left alone where it is off, and nothing of it stands in the plan', () => {
     const made = planOf(putBackWhileServing());
     expect('healingS' in made).toBe(false);
-    expect(JSON.stringify(made)).not.toContain('healing');
+    expect(JSON.stringify({ ...made, facts: null })).not.toContain('healing');
   });
 
   test('comes from the live database where there is one: a dump is older', () => {

@@ -1,6 +1,6 @@
 /** Bringing members to one build: the steps, and what a person is told of them. */
 import { expect, test } from 'vitest';
-import type { Planned } from '../../../src/domain/plan.ts';
+import type { Planned } from '../../../src/domain/plan/plan.ts';
 import { align, binaryLike, clusterOf, lower, snapOf, upgraded } from '../../support/moving.ts';
 import { downgradedOne } from '../../support/planning.ts';
 import { toldSteps, toldWords } from '../../support/told.ts';

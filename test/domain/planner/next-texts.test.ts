@@ -1,8 +1,8 @@
 /** The way forward where several things are in the way, and what a run's end would be held against where nothing can be planned. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { Strategy } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { Strategy } from '../../../src/domain/plan/plan.ts';
 import { baselineOf } from '../../../src/domain/planner/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { align, clusterOf, type Each } from '../../support/moving.ts';

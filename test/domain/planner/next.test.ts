@@ -1,8 +1,8 @@
 /** Where a refusal leads: never to what would be refused again, and never around a guard. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import { STRATEGIES, type RefusalReason } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import { STRATEGIES, type RefusalReason } from '../../../src/domain/plan/plan.ts';
 import { anySpec } from '../../support/any-observation.ts';
 import { observationOf, THEIR_MARKER, three } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing } from '../../support/planning.ts';

@@ -1,7 +1,7 @@
 /** The plans that change rows: every step with its values, and what a person is told before approving. */
 import { expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation.ts';
-import type { Planned } from '../../../src/domain/plan.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { binaryLike, clusterOf, snapOf, type Each } from '../../support/moving.ts';
 import { observationOf } from '../../support/observation.ts';
@@ -192,4 +192,14 @@ test('what a person is told before rows are changed', async () => {
       'the members run different LXD': live(() => mixed()),
     }),
   ).toMatchFileSnapshot('texts/patch-words.txt');
+});
+
+test('the way back of an own build asks snapd for devmode again', () => {
+  const wayBack = (snap: Partial<ReturnType<typeof snapOf>>): string => {
+    const own = { facts: { snap: snapOf('5.21.2', snap) } };
+    const planned = patch({ m1: own, m2: own, m3: own })();
+    return planned.kind === 'plan' ? planned.plan.rollback : '';
+  };
+  expect(wayBack({ devmode: true })).toMatch(/\(sudo snap refresh lxd --no-wait --revision=\w+ --devmode\)/);
+  expect(wayBack({})).not.toContain('devmode');
 });

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { RefusalCode } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { codesOf, downgradedAll, plan, requirePlan, stoppedAll } from '../../support/planning.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 type Each = Parameters<typeof three>[1];
 
@@ -22,32 +23,25 @@ function outline(observation: ClusterObservation, to?: string): readonly string[
   );
 }
 
-const unheld = {
-  version: '5.21.3-75def3c',
-  revision: '32455',
-  tracking: '5.21/stable',
-  held: false,
-  inCohort: false,
-  disabled: false,
-  broken: false,
-};
+const unheld = aSnap({ version: '5.21.3-75def3c', revision: '32455', tracking: '5.21/stable', held: false });
 
 describe('planned-downgrade', () => {
   test('takes all members down side by side, then patches one, since nobody could start', () => {
     expect(outline(upgraded())).toEqual([
       '1-back-up: m1 m2 m3',
-      '2-refresh: m1 m2 m3',
-      '3-check-refreshed: m1 m2 m3',
-      '4-write-patch: m1',
-      '5-await-patch-consumed: m1',
-      '6-await-ready: m1 m2 m3',
-      '7-remove-patch: m1 m2 m3',
+      '2-ask-snapd: m1 m2 m3',
+      '3-refresh: m1 m2 m3',
+      '4-check-refreshed: m1 m2 m3',
+      '5-write-patch: m1',
+      '6-await-patch-consumed: m1',
+      '7-await-ready: m1 m2 m3',
+      '8-remove-patch: m1 m2 m3',
     ]);
     const made = requirePlan(lower(upgraded()));
-    expect(made.stages[1]!.steps.map(({ call }) => call)).toEqual(
+    expect(made.stages[2]!.steps.map(({ call }) => call)).toEqual(
       Array(3).fill({ kind: 'refresh', revision: '30131', waitS: 900 }),
     );
-    expect(made.stages[3]!.steps[0]!.call).toMatchObject({
+    expect(made.stages[4]!.steps[0]!.call).toMatchObject({
       patch: { target: 387, schema: 73, rowIds: [1, 2, 3], oldCounts: [402] },
     });
     expect(made.baseline.targets.map(({ extensions }) => extensions)).toEqual([387, 387, 387]);
@@ -57,8 +51,9 @@ describe('planned-downgrade', () => {
     const observation = observationOf({ members: three({ build: '5.21.5', kept: ['5.21.4'] }) });
     expect(outline(observation, '5.21.4')).toEqual([
       '1-back-up: m1 m2 m3',
-      '2-refresh: m1 m2 m3',
-      '3-await-ready: m1 m2 m3',
+      '2-ask-snapd: m1 m2 m3',
+      '3-refresh: m1 m2 m3',
+      '4-await-ready: m1 m2 m3',
     ]);
   });
 
@@ -70,7 +65,7 @@ describe('planned-downgrade', () => {
 
   test('sets a hold where there is none and leaves it, or snapd would go up again', () => {
     const observation = upgraded({ m2: { facts: { snap: unheld } } });
-    expect(outline(observation)[0]).toBe('1-hold-refreshes: m2');
+    expect(outline(observation)[2]).toBe('3-hold-refreshes: m2');
     const made = requirePlan(lower(observation));
     expect(made.stages.some(({ steps }) => steps[0]?.call.kind === 'release-hold')).toBe(false);
     expect(made.warnings.join(' ')).toContain('unhold');
@@ -81,10 +76,11 @@ describe('planned-downgrade', () => {
       members: three({ build: '5.0.1', daemon: 'crash-looping' }, { m3: { build: '5.0.0' } }),
       rows: 318,
     });
-    expect(outline(apart, '5.0.1').slice(1, 4)).toEqual([
-      '2-refresh: m3',
-      '3-check-refreshed: m1 m2 m3',
-      '4-write-patch: m1',
+    expect(outline(apart, '5.0.1').slice(1, 5)).toEqual([
+      '2-ask-snapd: m3',
+      '3-refresh: m3',
+      '4-check-refreshed: m1 m2 m3',
+      '5-write-patch: m1',
     ]);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Plan } from '../../../src/domain/plan.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import {
   downgradedAll,
@@ -9,6 +9,7 @@ import {
   requirePlan,
   stoppedAll,
 } from '../../support/planning.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 function outline(made: Plan): readonly string[] {
   return made.stages.map(({ steps }) => `${steps[0]?.id ?? '?'}: ${steps.map(({ member }) => member).join(' ')}`);
@@ -74,15 +75,7 @@ describe('patch-in-place', () => {
   });
 
   test('says when refreshes are not held', () => {
-    const snap = {
-      version: '5.21.2-2f4ba6b',
-      revision: '30131',
-      tracking: '5.21/stable',
-      held: false,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
     const made = requirePlan(plan(downgradedAll({ m2: { facts: { snap } } })));
     expect(made.warnings.join(' ')).toContain('not held on m2');
   });
@@ -124,15 +117,7 @@ describe('stop-patch-start', () => {
   });
 
   test('holds and releases only where no hold was before', () => {
-    const snap = {
-      version: '5.21.2-2f4ba6b',
-      revision: '30131',
-      tracking: '5.21/stable',
-      held: false,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable', held: false });
     const made = requirePlan(plan(stoppedAll({ m2: { facts: { snap } } })));
     expect(outline(made)[0]).toBe('1-hold-refreshes: m2');
     expect(outline(made).at(-1)).toBe('9-release-hold: m2');
@@ -190,7 +175,7 @@ describe('every plan', () => {
     });
     for (const observation of [waiting, downgradedOne()]) {
       const kinds = requirePlan(plan(observation)).stages.flatMap(({ steps }) => steps.map(({ call }) => call.kind));
-      expect(new Set(kinds)).toEqual(new Set(['back-up', 'refresh', 'await-ready']));
+      expect(new Set(kinds)).toEqual(new Set(['back-up', 'ask-snapd', 'refresh', 'await-ready']));
     }
   });
 });

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation.ts';
-import type { RefusalCode, Strategy } from '../../../src/domain/plan.ts';
+import { diagnose } from '../../../src/domain/diagnose/index.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { RefusalCode, Strategy } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
+import { releaseTable } from '../../../src/lxd/data/index.ts';
 import { logLine, observationOf, THEIR_MARKER, three, UNREACHABLE } from '../../support/observation.ts';
 import {
   codesOf,
@@ -12,12 +14,12 @@ import {
   requirePlan,
   stoppedAll,
 } from '../../support/planning.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 function onM2(facts: Partial<MemberFacts>): ClusterObservation {
   return downgradedAll({ m2: { facts } });
 }
 
-const clean = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
 const noCount = {
   revision: '30131',
   path: '/snap/lxd/30131/bin/lxd',
@@ -28,15 +30,7 @@ const noCount = {
 };
 const stranger = { id: 9, address: '10.0.0.9:8443', name: 'm9', role: 'voter' } as const;
 const doing = [{ id: '8', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }];
-const snap5 = {
-  version: '6.1-0f1a2b3',
-  revision: '30200',
-  tracking: '6/stable',
-  held: true,
-  inCohort: false,
-  disabled: false,
-  broken: false,
-};
+const snap5 = aSnap({ version: '6.1-0f1a2b3', revision: '30200', tracking: '6/stable' });
 const twoRunning = { running: [1, 2].map((pid) => ({ pid, name: `c${pid}` })) };
 const bothStrategies: readonly (Strategy | null)[] = ['patch-in-place', 'stop-patch-start', null];
 
@@ -50,6 +44,11 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ['probe-incomplete', 'leftovers not read', onM2({ leftovers: null })],
   ['probe-incomplete', 'free space not read', onM2({ disk: null })],
   ['own-row-missing', 'no row for a member', downgradedAll({}, { row: { m2: null } })],
+  [
+    'probe-incomplete',
+    'a copy without a row, while a serving member has the table itself',
+    observationOf({ members: three(), row: { m2: null }, source: 'disk' }),
+  ],
   ['inventory-mismatch', 'a row that is not configured', downgradedAll({}, { row: { m2: { name: 'other' } } })],
   ['inventory-mismatch', 'raft_nodes hold another node', onM2({ raft: [stranger] })],
   ['inventory-mismatch', 'the same host twice', onM2({ clusterAddress: '10.0.0.1:8443' })],
@@ -66,7 +65,7 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ['extension-bump-env', 'a bumped count', onM2({ extensionBump: 2 })],
   ['held-elsewhere', 'another installation’s marker', onM2({ marker: THEIR_MARKER })],
   ['marker-unreadable', 'something in the marker’s place', onM2({ marker: { kind: 'unreadable' } })],
-  ['lxd-debug', 'lxd.debug replaces the binary', onM2({ leftovers: { ...clean, lxdDebug: true } })],
+  ['lxd-debug', 'lxd.debug replaces the binary', onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })],
   ['mixed-binaries', 'another version on one member', downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } })],
   ['mixed-binaries', 'the same count from another version', downgradedAll({ m2: { facts: { snap: snap5 } } })],
   [
@@ -87,12 +86,12 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   [
     'patch-left-over',
     'somebody’s patch file',
-    onM2({ leftovers: { ...clean, patchGlobal: 'UPDATE nodes SET schema=1' } }),
+    onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } }),
   ],
-  ['patch-left-over', 'a patch of the local database', onM2({ leftovers: { ...clean, patchLocal: true } })],
-  ['recovery-tarball', 'a recovery waits', onM2({ leftovers: { ...clean, recoveryTarball: true } })],
+  ['patch-left-over', 'a patch of the local database', onM2({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } })],
+  ['recovery-tarball', 'a recovery waits', onM2({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } })],
   ['clock-skew', 'clocks differ', onM2({ clockOffsetMs: -5_001 })],
-  ['disk-low', 'no room for the back-up', onM2({ disk: { databaseBytes: 10, freeBytes: 30 } })],
+  ['disk-low', 'no room for the backup', onM2({ disk: { databaseBytes: 10, freeBytes: 30 } })],
   [
     'self-healing-version',
     'this LXD has the fix',
@@ -123,6 +122,14 @@ test.each<[RefusalCode, string, ClusterObservation]>([
     expect(codesOf(planned), String(strategy)).toContain(code);
     if (planned.kind === 'refusal') expect(planned.refusal.next).not.toBe('');
   }
+});
+
+test('a count that another track has at another schema is no sign of that track: distributions build between releases', () => {
+  // Debian 13's LXD counts 334 at schema 60, as 5.8 does at 67.
+  const debian = observationOf({ members: three({ build: '5.0.2', daemon: 'crash-looping' }), rows: 334 });
+  expect(releaseTable.releases.find(({ extensions }) => extensions === 334)).toMatchObject({ schema: 67 });
+  const diagnosis = diagnose(debian, releaseTable);
+  expect(requirePlan(plan(debian, { releases: releaseTable, diagnosis })).strategy).toBe('patch-in-place');
 });
 
 test.each<[RefusalCode, string, ClusterObservation, Partial<PlanInput>]>([
@@ -222,7 +229,7 @@ test('a refusal does not say "nothing to repair" beside a reason that says other
 });
 
 test('a healthy cluster with a forgotten patch file is told of it', () => {
-  const facts = { leftovers: { ...clean, patchGlobal: 'UPDATE nodes SET schema=1' } };
+  const facts = { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } };
   const healthy = observationOf({ members: three({ build: '5.21.2' }, { m2: { facts } }) });
   expect(codesOf(plan(healthy))).toEqual(['patch-left-over', 'in-step']);
 });

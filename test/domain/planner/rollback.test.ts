@@ -1,15 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../../src/domain/ids.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan.ts';
+import { requireRunId } from '../../../src/domain/base/ids.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { RefusalCode } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { codesOf, deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';
+import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const UNDO = { run: requireRunId('rfirst1'), count: 402 };
-const clean = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
-const ours = { leftovers: { ...clean, patchGlobal: '-- lockstep rfirst1\nUPDATE nodes SET api_extensions=387;\n' } };
-const others = { leftovers: { ...clean, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' } };
+const ours = {
+  leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rfirst1\nUPDATE nodes SET api_extensions=387;\n' },
+};
+const others = {
+  leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' },
+};
 
 /** The patch did its work: all serve the lower version, and keep the one of before. */
 function patched(each: Parameters<typeof three>[1] = {}): ClusterObservation {
@@ -26,9 +30,9 @@ function kindsOf(observation: ClusterObservation): readonly string[] {
 
 describe('rollback', () => {
   test('after the patch was taken is all members forward together, without SQL', () => {
-    expect(kindsOf(patched())).toEqual(['back-up', 'refresh', 'await-ready']);
+    expect(kindsOf(patched())).toEqual(['back-up', 'ask-snapd', 'refresh', 'await-ready']);
     const made = requirePlan(undo(patched()));
-    expect(made.stages[1]!.steps.map(({ member, call }) => [member, call.kind === 'refresh' && call.revision])).toEqual(
+    expect(made.stages[2]!.steps.map(({ member, call }) => [member, call.kind === 'refresh' && call.revision])).toEqual(
       [
         ['m1', '32455'],
         ['m2', '32455'],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { Reach } from '../../../src/domain/observation.ts';
+import type { Reach } from '../../../src/domain/facts/observation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../../src/chat/views/next.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { codesOf, downgradedAll, plan } from '../../support/planning.ts';
@@ -57,7 +57,7 @@ test('a member that is missing in the configuration is mended first: nobody is s
   };
   const { findings } = diagnose(missing, RELEASES);
   expect(findings.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['stale-counter', 'inventory-mismatch']));
-  for (const { next } of findings) expect(next).not.toContain('recover');
+  for (const { way } of findings) expect(way.command?.name).not.toBe('recover');
   const commands = [...commandsAfterStatus('lab', findings), ...commandsAfterExplanation('lab', findings)];
   expect(commands.join()).not.toContain('recover');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RefusalCode } from '../../../src/domain/plan.ts';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
+import type { RefusalCode } from '../../../src/domain/plan/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import {
   codesOf,
@@ -98,7 +98,7 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ],
   [
     'disk-low',
-    'no room for the back-up',
+    'no room for the backup',
     putBackWhileServing({ m2: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
   ],
   ['extension-bump-env', 'a bumped count', putBackWhileServing({ m2: { facts: { extensionBump: 2 } } })],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/facts/observation.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
-import type { Plan, RefusalCode } from '../../../src/domain/plan.ts';
+import type { Plan, RefusalCode } from '../../../src/domain/plan/plan.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { codesOf, deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';
@@ -124,7 +124,7 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ['extension-bump-env', 'a count that is bumped', onM2({ extensionBump: 2 })],
   ['patch-left-over', 'somebody else left a file', onM2({ leftovers: { ...clean(), patchGlobal: 'x' } })],
   ['crossing-tracks', 'the row is of another track', deadRow({}, { rows: { m3: 420 } })],
-  ['disk-low', 'no room for a back-up', onM2({ disk: { databaseBytes: 9, freeBytes: 9 } })],
+  ['disk-low', 'no room for a backup', onM2({ disk: { databaseBytes: 9, freeBytes: 9 } })],
   ['strategy-not-available', 'its row is like all others', deadRow({}, { rows: { m3: 387 } })],
   ['strategy-not-available', 'it is evacuated', deadRow({}, { row: { m3: { state: 'evacuated' } } })],
 ])('%s: refused, since %s', (code, _why, observation) => {

@@ -1,7 +1,7 @@
 /** What is said where versions, counts, schemas or tracks keep Lockstep from writing a row, to the word. */
 import { expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation.ts';
-import type { Planned } from '../../../src/domain/plan.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
 import { binaryLike, snapOf, withDatabaseSchema, type Each } from '../../support/moving.ts';
@@ -111,7 +111,7 @@ test('tracks that would be crossed', async () => {
       'rows that two tracks have, following nothing': below('5.21.2', 433, {
         snap: snapOf('5.21.2', { tracking: null }),
       }),
-      'rows of another track, following a third one': below('5.0.1', 317, {
+      'rows that share no more than the count with another track': below('5.0.1', 317, {
         snap: snapOf('5.0.1', { tracking: '4.0/stable' }),
       }),
       'a release that is no LTS': below('6.1', 420),

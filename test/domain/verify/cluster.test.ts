@@ -1,7 +1,7 @@
 /** The end as the cluster shows it: schema, statuses, heartbeats, the healing threshold and the row of a member that was given up. */
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { Plan } from '../../../src/domain/plan.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { endOf, goodHistory, listed, missing } from '../../support/judging.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';

@@ -1,7 +1,7 @@
 /** What is kept of the observations since the last step: heartbeats that went on, and the moment at which all were ready. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../../src/domain/facts/observation.ts';
 import {
   beginHistory,
   foldHistory,

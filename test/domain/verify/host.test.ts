@@ -1,7 +1,7 @@
 /** The end as a member's host shows it: what snapd did, what was left, and what has to live on. */
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts, SnapChange } from '../../../src/domain/observation.ts';
-import type { Plan } from '../../../src/domain/plan.ts';
+import type { MemberFacts, SnapChange } from '../../../src/domain/facts/observation.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { endOf, missing } from '../../support/judging.ts';
 import { observationOf } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, plan, requirePlan } from '../../support/planning.ts';
@@ -85,6 +85,23 @@ describe('changes of snapd', () => {
     expect(refreshes('m3', 'Refresh "core22" snap')).toEqual(['change 41']);
     expect(refreshes('m1', 'Refresh "lxd" snap')).toEqual(['change 41']);
   });
+
+  test('that were undone count for nothing on the member that the run refreshes, since it asks again', () => {
+    const made = requirePlan(plan(downgradedOne()));
+    const ended = (member: string, first: string) => {
+      const changes = [{ ...change('41', 'Refresh "lxd" snap'), status: first }, change('42', 'Refresh "lxd" snap')];
+      const of = (name: string) => ({
+        name,
+        build: '5.21.3' as const,
+        facts: { changes: name === member ? changes : [] },
+      });
+      const said = missing({ plan: made, end: observationOf({ members: ['m1', 'm2', 'm3'].map(of) }) });
+      return said.filter((line) => line.startsWith('snap-change'));
+    };
+    expect(ended('m3', 'Error')).toEqual([]);
+    expect(ended('m3', 'Done')).toHaveLength(1);
+    expect(ended('m1', 'Error')).toHaveLength(1);
+  });
 });
 
 describe('what has to live on', () => {
@@ -109,15 +126,17 @@ describe('what has to live on', () => {
     expect(with2({ ...before, instances: null })).toEqual([
       'instances-unknown m2: The instances on m2 could not be read.',
     ]);
-    expect(with2({ ...before, lxcfsPid: null })).toEqual(['lxcfs-ended m2: LXCFS on m2 is not the process of before.']);
-    expect(with2({ ...before, lxcfsPid: 902 })).toEqual([
-      'lxcfs-ended m2 for good: LXCFS on m2 is not the process of before.',
+    expect(with2({ ...before, lxcfsPid: null })).toEqual([
+      'lxcfs-ended m2: No LXCFS runs on m2; before the run one did.',
     ]);
   });
 
   test('is nothing where nothing ran, or where nobody knows what ran', () => {
     expect(missing({ plan: patching({ instances: pids() }), end: onM2({ instances: null }) })).toEqual([]);
     expect(missing({ plan: patching({ lxcfsPid: null }), end: onM2({ lxcfsPid: 902 }) })).toEqual([]);
+    expect(
+      missing({ plan: patching({ ...before, lxcfsPid: null }), end: onM2({ ...before, lxcfsPid: null }) }),
+    ).toEqual([]);
     const made = patching(before);
     const blank: Plan = { ...made, baseline: { ...made.baseline, instances: [], lxcfs: [] } };
     expect(missing({ plan: blank, end: onM2({ instances: null, lxcfsPid: 902 }) })).toEqual([]);
@@ -138,7 +157,51 @@ describe('what has to live on', () => {
     });
     const ended = onM2({ instances: pids(), lxcfsPid: 902 });
     expect(missing({ plan: stopping('m2'), end: ended })).toEqual([]);
-    expect(missing({ plan: stopping('m1'), end: ended })).toHaveLength(2);
+    expect(missing({ plan: stopping('m1'), end: ended })).toHaveLength(1);
+  });
+});
+
+/** Containers by pid, each with its LXCFS; from LXD 5.21 on every start of LXD brings another one. */
+describe('the LXCFS of a container', () => {
+  const having = (lxcfs: Readonly<Record<number, number | null>>, newest = 904): Partial<MemberFacts> => ({
+    instances: {
+      running: Object.entries(lxcfs).map(([pid, own]) => ({ pid: Number(pid), name: `c${pid}`, lxcfs: own })),
+    },
+    lxcfsPid: newest,
+  });
+  const after = (facts: Partial<MemberFacts>, before = having({ 7: 901, 8: 902 })) =>
+    missing({ plan: patching(before), end: onM2(facts) });
+
+  test('goes on while the start of LXD brings a new one, and a crash loop one after the other', () => {
+    expect(after(having({ 7: 901, 8: 902 }, 977))).toEqual([]);
+    expect(after(having({ 7: 901, 8: 902, 9: 977 }, 977))).toEqual([]);
+  });
+
+  test('is missed where the container still runs', () => {
+    const said = 'memory and load can’t be read there until a restart.';
+    expect(after(having({ 7: null, 8: 902 }))).toEqual([
+      `lxcfs-ended m2 for good: LXCFS has ended on m2 under a container that still runs: ${said}`,
+    ]);
+    expect(after(having({ 7: null, 8: 901 }))).toEqual([
+      `lxcfs-ended m2 for good: LXCFS has ended on m2 under 2 containers that still run: ${said}`,
+    ]);
+  });
+
+  test('may go with its container', () => {
+    expect(after(having({ 8: 902 }))).toEqual([
+      'instances-ended m2 for good: 1 of 2 instances on m2 ended during the run.',
+    ]);
+  });
+
+  test('that was gone before the run, or can’t be told now, is no fault of the run', () => {
+    expect(after(having({ 7: null }), having({ 7: null }))).toEqual([]);
+    expect(after({ instances: pids(7, 8) })).toEqual([]);
+  });
+
+  test('is judged by a plan of before that knows one process and not whom it serves', () => {
+    const made = patching({ instances: pids(7), lxcfsPid: 901 });
+    expect(made.baseline.lxcfs).toContainEqual({ member: 'm2', pid: 901 });
+    expect(missing({ plan: made, end: onM2(having({ 7: 901 }, 977)) })).toEqual([]);
   });
 });
 

@@ -1,8 +1,8 @@
 /** The end as one member's daemon shows it. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { MemberFacts, UnitFacts } from '../../../src/domain/observation.ts';
-import type { Plan } from '../../../src/domain/plan.ts';
+import type { MemberFacts, UnitFacts } from '../../../src/domain/facts/observation.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { VerifyHistory } from '../../../src/domain/verify/index.ts';
 import { endOf, goodHistory, missing } from '../../support/judging.ts';
 import { NOW, UNREACHABLE } from '../../support/observation.ts';

@@ -1,8 +1,9 @@
 /** Instances that run at the end and did not before: what is said of them, and how much of it. */
 import { expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/observation.ts';
-import type { Baseline } from '../../../src/domain/plan.ts';
-import { describeStarted } from '../../../src/domain/verify/started.ts';
+import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { Baseline } from '../../../src/domain/plan/plan.ts';
+import { startedSince } from '../../../src/domain/verify/started.ts';
+import { startedWords } from '../../../src/words/runs/end.ts';
 import { endOf } from '../../support/judging.ts';
 import { UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, plan, requirePlan } from '../../support/planning.ts';
@@ -20,6 +21,10 @@ function before(each: Readonly<Record<string, Running>> = {}): Baseline {
 
 function running(each: Readonly<Record<string, Running>>): ClusterObservation {
   return endOf(Object.fromEntries(Object.entries(each).map(([name, list]) => [name, instances(list)])));
+}
+
+function describeStarted(...given: Parameters<typeof startedSince>): string {
+  return startedWords(startedSince(...given));
 }
 
 const numbered = (count: number): Running => Array.from({ length: count }, (_, index) => [index + 1, `c${index + 1}`]);

@@ -1,7 +1,7 @@
 /** When the watch looks again soon, what it remembers of a look, and when it holds its tongue: one decision at a time. */
 import { describe, expect, test } from 'vitest';
-import type { FindingKind } from '../../../src/domain/finding.ts';
-import { requireMemberName } from '../../../src/domain/ids.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import {
   decide,
   type Decision,
@@ -11,6 +11,7 @@ import {
 } from '../../../src/domain/watch/decide.ts';
 import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';
 import { FIRST_STATE, type WatchState } from '../../../src/domain/watch/state.ts';
+import { aFinding } from '../../support/finding.ts';
 
 const T0 = Date.UTC(2026, 10, 23);
 const DAY = 86_400_000;
@@ -20,7 +21,13 @@ const RUN: Surroundings = { quiet: 'run', isMitigated: false };
 
 function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
   const key = `${kind}@${names.join(',')}`;
-  return { key, kind, severity: 'critical', members: names.map(requireMemberName), title: kind };
+  return {
+    key,
+    kind,
+    severity: 'critical',
+    members: names.map(requireMemberName),
+    finding: aFinding(kind, 'critical', ...names),
+  };
 }
 
 function sight(at: number, parts: Partial<Sight> = {}): Sight {

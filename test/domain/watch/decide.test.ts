@@ -1,11 +1,12 @@
 /** The watch's decisions, look after look: what is said, what never is, and what holds for every sequence of looks. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { FindingKind } from '../../../src/domain/finding.ts';
-import { requireMemberName } from '../../../src/domain/ids.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import { decide, REFRESH_GRACE_MS, type Surroundings, type Word } from '../../../src/domain/watch/decide.ts';
 import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';
 import { FIRST_STATE, isWorthKeeping, parseWatchState, type WatchState } from '../../../src/domain/watch/state.ts';
+import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;
 const LOUD: Surroundings = { quiet: null, isMitigated: false };
@@ -20,7 +21,7 @@ function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
     kind,
     severity: 'critical',
     members,
-    title: `${kind} on ${names.join()}`,
+    finding: aFinding(kind, 'critical', ...names),
   };
 }
 

@@ -1,30 +1,16 @@
 /** What counts as out of step in the timeline's history, entry by entry, and where its spans begin and end. */
 import { describe, expect, test } from 'vitest';
-import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding.ts';
-import { requireMemberName } from '../../../src/domain/ids.ts';
-import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline.ts';
+import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { availabilityOf, type History, historyOf, type HistoryOptions } from '../../../src/domain/watch/history.ts';
+import { anEntry } from '../../support/entry.ts';
 
 /** Times are hours of a day, so that sums can be read. */
 const DAY: HistoryOptions = { from: 0, to: 24, seenUntil: 24, members: ['m1', 'm2'] };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
-  return {
-    sequence: 1,
-    recordedAt: happenedAt,
-    hash: '',
-    previousHash: '',
-    happenedAt,
-    kind: 'note',
-    cluster: null,
-    run: null,
-    incident: null,
-    member: null,
-    actor: 'lockstep',
-    text: '',
-    evidence: null,
-    ...parts,
-  };
+  return anEntry({ happenedAt, ...parts });
 }
 
 function state(happenedAt: number, member: string, now: MemberState, more: Partial<TimelineEntry> = {}): TimelineEntry {

@@ -1,30 +1,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireMemberName } from '../../../src/domain/ids.ts';
-import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { availabilityOf, historyOf } from '../../../src/domain/watch/history.ts';
+import { anEntry } from '../../support/entry.ts';
 
 const HOUR = 3_600_000;
 const MEMBERS = ['m1', 'm2'];
 const DAY = { from: 0, to: 24 * HOUR, seenUntil: 24 * HOUR, members: MEMBERS };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
-  return {
-    sequence: 1,
-    recordedAt: happenedAt,
-    hash: '',
-    previousHash: '',
-    happenedAt,
-    kind: 'note',
-    cluster: null,
-    run: null,
-    incident: null,
-    member: null,
-    actor: 'lockstep',
-    text: '',
-    evidence: null,
-    ...parts,
-  };
+  return anEntry({ happenedAt, ...parts });
 }
 
 function state(happenedAt: number, member: string, now: MemberState, since?: number): TimelineEntry {

@@ -1,6 +1,6 @@
 /** Who is asked what the store offers, when, and what is remembered of it. */
 import { describe, expect, test } from 'vitest';
-import type { OfferAnswer } from '../../../src/domain/offer.ts';
+import type { OfferAnswer } from '../../../src/domain/facts/offer.ts';
 import {
   dueFollowers,
   findAsked,
@@ -11,6 +11,7 @@ import {
 } from '../../../src/domain/watch/offer-memory.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
 
 const HOUR = 3_600_000;
 const UP_TO_DATE: OfferAnswer = { kind: 'up-to-date' };
@@ -71,15 +72,7 @@ describe('who is asked', () => {
   });
 
   test('nobody who did not answer, has no snap, follows no channel, or whose snap is disabled', () => {
-    const snap = {
-      version: '5.0.2-838e1b2',
-      revision: '502',
-      tracking: '5.0/stable',
-      held: true,
-      inCohort: false,
-      disabled: false,
-      broken: false,
-    };
+    const snap = aSnap();
     const of = (change: Partial<typeof snap> | { readonly tracking: null }) => ({
       facts: { snap: { ...snap, ...change } },
     });

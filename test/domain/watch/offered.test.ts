@@ -1,14 +1,14 @@
 /** The warning before a build with another count comes: when it is one, and that it says what a person has to know. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { Finding } from '../../../src/domain/finding.ts';
-import type { SnapFacts } from '../../../src/domain/observation.ts';
 import { followersOf, type OfferMemory, remember } from '../../../src/domain/watch/offer-memory.ts';
 import { offeredIn, type Offered } from '../../../src/domain/watch/offered.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
+import { inWords } from '../../support/diagnosing.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { snapOf } from '../../support/moving.ts';
 
 interface Story {
   readonly members: readonly MemberSpec[];
@@ -27,16 +27,11 @@ function warnings({ members, said }: Story): readonly Offered[] {
   return offeredIn({ observation, diagnosis: diagnose(observation, RELEASES), memory, releases: RELEASES });
 }
 
-function only(story: Story): Finding {
+function only(story: Story) {
   const [first, ...others] = warnings(story);
   expect(others).toEqual([]);
   if (first === undefined) throw new Error('no warning');
-  return first.finding;
-}
-
-function snapOf(build: BuildName, change: Partial<SnapFacts> = {}): SnapFacts {
-  const { version, revision, tracking } = BUILDS[build];
-  return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...change };
+  return inWords(first.finding);
 }
 
 const offer = (build: BuildName): Story['said'] => [['m1', BUILDS[build].version, BUILDS[build].revision]];
@@ -58,7 +53,7 @@ describe('a newer release in the channel', () => {
         'It has more: a member that gets it waits, and its API hangs, until every other member has it too; running instances go on. ' +
         'Refreshes of LXD are not held on m1, m2 and m3: snapd brings it there by itself, on each at another moment, and from the first one on the cluster is out of step. ' +
         '(433 is the number of release 5.21.4: no member has this build to read it from.)',
-      next: 'Hold it before it comes, on m1, m2 and m3: sudo snap refresh --hold lxd. When you have chosen the moment, refresh all members side by side; ask first what it would do: check prod --to 5.21.4',
+      next: 'Hold it before it comes, on m1, m2 and m3: sudo snap refresh --hold lxd. Then all members get it in one approved step: upgrade prod',
     });
     expect(finding.evidence.map(({ member, text }) => `${member}: ${text}`)).toEqual([
       'm1: snap refresh --list: lxd 5.21.4-aee7e08 (rev 38767), tracking 5.21/stable',
@@ -66,14 +61,16 @@ describe('a newer release in the channel', () => {
     ]);
   });
 
-  test('with everybody holding: it does not come by itself, and nothing is to be held', () => {
+  test('with everybody holding is an offer: what it changes for good, and what to type', () => {
     const finding = only({ members: three({ build: '5.21.3' }), said: offer('5.21.4') });
-    expect(finding.severity).toBe('info');
-    expect(finding.cause).toContain(
-      'Refreshes of LXD are held on m1, m2 and m3, so it does not come by itself; but once one member is moved, LXD has the others follow, hold or not.',
-    );
-    expect(finding.next).not.toContain('--hold');
-    expect(finding.next).toMatch(/^When you have chosen the moment, .* check prod --to 5\.21\.4$/);
+    expect(finding).toMatchObject({
+      severity: 'info',
+      title: 'LXD 5.21.4 is in the channel 5.21/stable: safe, schema unchanged',
+      cause:
+        'It is revision 38767, 433 API extensions; m1, m2 and m3 have 5.21.3 (402 API extensions). ' +
+        'Refreshes of LXD are held on m1, m2 and m3, so it does not come by itself; but once one member is moved, LXD has the others follow, hold or not.',
+      next: 'All members get it in one approved step: upgrade prod',
+    });
   });
 
   test('with one member that does not hold: that one is named, and the others all the same', () => {
@@ -97,8 +94,12 @@ describe('a newer release in the channel', () => {
     expect(warnings({ members: three({ build: '5.0.2' }), said: offer('5.0.2') })).toEqual([]);
   });
 
-  test('with the same count and schema is none', () => {
-    expect(warnings({ members: three({ build: '5.0.4' }), said: offer('5.0.5') })).toEqual([]);
+  test('with the same count and schema is offered where it is held, and else comes without harm', () => {
+    expect(only({ members: three({ build: '5.0.4' }), said: offer('5.0.5') })).toMatchObject({
+      title: 'LXD 5.0.5 is in the channel 5.0/stable: safe, schema unchanged',
+      next: 'All members get it in one approved step: upgrade prod',
+    });
+    expect(warnings({ members: three(free('5.0.4')), said: offer('5.0.5') })).toEqual([]);
   });
 
   test('whose count nobody knows is one, and says so', () => {
@@ -107,7 +108,7 @@ describe('a newer release in the channel', () => {
     expect(finding.cause).toMatch(
       /^How many API extensions it has is not known here, so take it that the number differs/,
     );
-    expect(finding.next).toContain('Try it on a test cluster before any member gets it');
+    expect(finding.next).toMatch(/An upgrade reads it before anybody approves: upgrade prod$/);
   });
 
   test('whose version names no release is not repeated, and its count is read where a member keeps that build', () => {
@@ -122,8 +123,8 @@ describe('a newer release in the channel', () => {
     const kept = { build: '5.21.2', facts: { binaries: [build] } } as const;
     const strange: Story = { members: three({ build: '5.21.2' }, { m2: kept }), said: [['m1', 'git-reboot', '32455']] };
     const finding = only(strange);
-    expect(finding.title).toContain('offers a build of no known release (revision 32455, 402 API extensions)');
-    expect(finding.next).toContain('check prod --to 32455');
+    expect(finding.title).toBe('Revision 32455 is in the channel 5.21/stable: safe, schema unchanged');
+    expect(finding.cause).toMatch(/^It is revision 32455, 402 API extensions; /);
     expect(finding.cause).not.toContain('is the number of release');
   });
 
@@ -154,12 +155,11 @@ describe('a newer release in the channel', () => {
     const same = { ...BUILDS['5.21.3'], schema: 72 };
     const binary = { revision: same.revision, path: '/x', extensions: 402, schema: 72, localSchema: 43, names: null };
     const members = three({ build: '5.21.3', facts: { binaries: [binary] } });
-    expect(only({ members, said: [['m1', '5.21.3-c5ae129', '33110']] }).cause).toContain('there is no way back');
+    const raised = only({ members, said: [['m1', '5.21.3-c5ae129', '33110']] });
+    expect(raised.title).toMatch(/: it raises the database schema, for good$/);
+    expect(raised.next).toMatch(/upgrade prod$/);
     expect(only({ members: three({ build: '6.6' }), said: offer('5.21.4') }).cause).toContain(
       'does not start with it at all',
-    );
-    expect(only({ members, said: [['m1', '5.21.3-c5ae129', '33110']] }).next).toMatch(
-      /^When you have chosen the moment/,
     );
     expect(only({ members: three({ build: '6.6' }), said: offer('5.21.4') }).next).toMatch(/^Let no member have it/);
   });
@@ -187,6 +187,6 @@ describe('whose word counts', () => {
     const members = three({ build: '5.21.3', facts: { snap: snapOf('5.21.3', { tracking: '`@everyone`' }) } });
     const { title, cause, next } = only({ members, said: offer('5.21.4') });
     expect(`${title} ${cause} ${next}`).not.toContain('everyone');
-    expect(title).toMatch(/^The channel of the snap offers LXD 5\.21\.4/);
+    expect(title).toMatch(/^LXD 5\.21\.4 is in the channel of the snap: /);
   });
 });

@@ -1,9 +1,10 @@
 /** Which kind of finding is worth an incident, a word or nothing, and what counts as a refresh on its way: every kind, once. */
 import { describe, expect, test } from 'vitest';
 import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnose/types.ts';
-import { FINDING_KINDS, type Finding, type FindingKind, type Severity } from '../../../src/domain/finding.ts';
-import { requireMemberName } from '../../../src/domain/ids.ts';
+import { FINDING_KINDS, type Finding, type FindingKind } from '../../../src/domain/finding/finding.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import { isSideRemark, sightOf, type Sight } from '../../../src/domain/watch/sight.ts';
+import { aFinding } from '../../support/finding.ts';
 
 type Known = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
   readonly count?: number | null;
@@ -31,11 +32,6 @@ function member(name: string, known: Known = {}): MemberAssessment {
   };
 }
 
-function finding(kind: FindingKind, severity: Severity, ...names: readonly string[]): Finding {
-  const members = names.map(requireMemberName);
-  return { kind, severity, members, title: `${kind}!`, cause: '', evidence: [], extensionsMissing: [], next: '' };
-}
-
 function look(findings: readonly Finding[], members: readonly MemberAssessment[]): Sight {
   const diagnosis: Diagnosis = { findings, members, rows: null };
   return sightOf(diagnosis, 7);
@@ -49,7 +45,7 @@ function kindsThat(holds: (kind: FindingKind) => boolean): readonly FindingKind[
 
 describe('what is worth an incident', () => {
   test('is everything critical, whatever it is about', () => {
-    const seen = FINDING_KINDS.map((kind) => look([finding(kind, 'critical', 'm1')], [member('m1')]));
+    const seen = FINDING_KINDS.map((kind) => look([aFinding(kind, 'critical', 'm1')], [member('m1')]));
     const silent = seen.flatMap(({ out, warnings }, index) =>
       out.length === 0 && warnings.length === 0 ? [FINDING_KINDS[index]] : [],
     );
@@ -58,7 +54,7 @@ describe('what is worth an incident', () => {
   });
 
   test('is a warning about a member that does not serve, unless it is a remark beside the point', () => {
-    const remarks = kindsThat((kind) => look([finding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
+    const remarks = kindsThat((kind) => look([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
     expect(remarks).toEqual([
       'auto-refresh-not-held',
       'clock-skew',
@@ -69,8 +65,10 @@ describe('what is worth an incident', () => {
       'marker-unreadable',
       'member-evacuated',
       'patch-left-over',
+      'reboot-due',
       'recovery-tarball',
       'refresh-blocked-by-lxd',
+      'refresh-failed',
       'refresh-in-progress',
       'same-count-different-version',
     ]);
@@ -84,42 +82,41 @@ describe('what is worth an incident', () => {
     ['crash-looping', 'out'],
     ['stopped', 'out'],
   ] as const)('depends on whether the member serves: about one that is %s it goes to %s', (phase, where) => {
-    const seen = look([finding('daemon-down', 'warning', 'm1', 'm2')], [member('m1'), member('m2', { phase })]);
+    const seen = look([aFinding('daemon-down', 'warning', 'm1', 'm2')], [member('m1'), member('m2', { phase })]);
     expect([seen.out.length, seen.warnings.length]).toEqual(where === 'out' ? [1, 0] : [0, 1]);
   });
 
   test('is about the members that the finding names', () => {
-    expect(look([finding('disk-low', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
-    expect(look([finding('daemon-down', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
+    expect(look([aFinding('disk-low', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
+    expect(look([aFinding('daemon-down', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
   });
 });
 
 describe('what is worth a word', () => {
   test('of mere information: what comes before trouble, and nothing else', () => {
-    const told = kindsThat((kind) => look([finding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
+    const told = kindsThat((kind) => look([aFinding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
     expect(told).toEqual(['auto-refresh-not-held', 'same-count-different-version']);
-    expect(kindsThat((kind) => look([finding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
+    expect(kindsThat((kind) => look([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
   });
 
   test('is told once, as a warning or as an incident', () => {
-    const seen = look([finding('daemon-down', 'warning', 'm2'), finding('disk-low', 'warning', 'm2')], STOPPED_ONE());
+    const seen = look([aFinding('daemon-down', 'warning', 'm2'), aFinding('disk-low', 'warning', 'm2')], STOPPED_ONE());
     expect(seen.out.map(({ kind }) => kind)).toEqual(['daemon-down']);
     expect(seen.warnings.map(({ kind }) => kind)).toEqual(['disk-low']);
   });
 
   test('has a key of kind and members, so that a changed number is no news; about set-up, of the kind alone', () => {
-    const seen = look(
-      [finding('disk-low', 'warning', 'm1', 'm2'), finding('auto-refresh-not-held', 'info', 'm1', 'm2')],
-      [member('m1'), member('m2')],
-    );
+    const disk = aFinding('disk-low', 'warning', 'm1', 'm2');
+    const held = aFinding('auto-refresh-not-held', 'info', 'm1', 'm2');
+    const seen = look([disk, held], [member('m1'), member('m2')]);
     expect(seen.warnings).toEqual([
-      { key: 'disk-low@m1,m2', kind: 'disk-low', severity: 'warning', members: ['m1', 'm2'], title: 'disk-low!' },
+      { key: 'disk-low@m1,m2', kind: 'disk-low', severity: 'warning', members: ['m1', 'm2'], finding: disk },
       {
         key: 'auto-refresh-not-held',
         kind: 'auto-refresh-not-held',
         severity: 'info',
         members: ['m1', 'm2'],
-        title: 'auto-refresh-not-held!',
+        finding: held,
       },
     ]);
   });
@@ -136,12 +133,12 @@ describe('a look', () => {
 
 describe('a refresh on its way', () => {
   const AHEAD = { phase: 'waiting', count: 336, recorded: 336 } as const;
-  const waits = (): Finding => finding('upgrade-waiting', 'critical', 'm1');
-  const busy = (...names: readonly string[]): Finding => finding('refresh-in-progress', 'info', ...names);
+  const waits = (): Finding => aFinding('upgrade-waiting', 'critical', 'm1');
+  const busy = (...names: readonly string[]): Finding => aFinding('refresh-in-progress', 'info', ...names);
 
   test('may show these findings and no others', () => {
     const allowed = kindsThat((kind) => {
-      const seen = look([waits(), finding(kind, 'critical', 'm2')], [member('m1', AHEAD), member('m2')]);
+      const seen = look([waits(), aFinding(kind, 'critical', 'm2')], [member('m1', AHEAD), member('m2')]);
       return seen.rolling !== null;
     });
     expect(allowed).toEqual([
@@ -165,7 +162,7 @@ describe('a refresh on its way', () => {
   test('needs a member that waits for others, or snapd at work', () => {
     const members = [member('m1', AHEAD), member('m2')];
     expect(look([], members).rolling).toBeNull();
-    expect(look([finding('daemon-down', 'warning', 'm1')], members).rolling).toBeNull();
+    expect(look([aFinding('daemon-down', 'warning', 'm1')], members).rolling).toBeNull();
     expect(look([busy('m2')], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
     expect(look([waits()], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
     expect(look([busy('m1')], [member('m1'), member('m2')]).rolling).toEqual({ waiting: [], waitingFor: [] });
@@ -200,6 +197,6 @@ describe('a refresh on its way', () => {
 
   test('is none when everybody waits and one of them crash-loops besides', () => {
     const members = [member('m1', AHEAD), member('m2', { phase: 'crash-looping' })];
-    expect(look([waits(), finding('mixed-binaries', 'critical', 'm2')], members).rolling).toBeNull();
+    expect(look([waits(), aFinding('mixed-binaries', 'critical', 'm2')], members).rolling).toBeNull();
   });
 });

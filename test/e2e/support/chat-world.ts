@@ -4,7 +4,7 @@
  */
 import { loadConfig } from '../../../src/config/load.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import { startDiscordServer, type DiscordServer } from '../../support/discord/server.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
@@ -59,6 +59,7 @@ export async function openDiscord(cleanup: Cleanup): Promise<DiscordServer> {
   server.addUser(DISCORD.ada, 'ada');
   server.addUser(DISCORD.ben, 'ben');
   server.addChannel(DISCORD.channel, 'ops');
+  server.allowMentions(`<@${DISCORD.ada}>`, `<@${DISCORD.ben}>`);
   return server;
 }
 
@@ -68,16 +69,18 @@ export interface ServiceSetup {
   readonly discord?: DiscordServer;
   /** Slack over HTTP on this port; Socket Mode without it. */
   readonly slackPort?: number;
+  readonly codeVersion?: string;
 }
 
 export interface Running {
   readonly service: Service;
+  readonly dataDir: string;
   readonly recorder: Recorder;
   readonly said: readonly string[];
 }
 
 export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promise<Running> {
-  const { clusters, slack, discord, slackPort } = setup;
+  const { clusters, slack, discord, slackPort, codeVersion = '0.0.0' } = setup;
   const folder = makeTemporaryDirectory();
   cleanup.push(async () => folder.remove());
   const recorder = createRecorder();
@@ -94,7 +97,7 @@ export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promis
       agentSocket: null,
     },
     dataDir: folder.path,
-    codeVersion: '0.0.0',
+    codeVersion,
     command: 'test',
     log: createMemoryLog(),
     helpNotes: [],
@@ -109,7 +112,7 @@ export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promis
   if (!started.ok) throw new Error(started.error.text);
   cleanup.push(() => started.value.stop());
   await started.value.greeted;
-  return { service: started.value, recorder, said };
+  return { service: started.value, dataDir: folder.path, recorder, said };
 }
 
 export async function closeAll(cleanup: Cleanup): Promise<void> {

@@ -1,8 +1,8 @@
 /** What is compared between platforms, and the one table of what may differ. */
-import { assertNever } from '../../../src/domain/assert-never.ts';
+import { assertNever } from '../../../src/domain/base/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { visibleLine } from '../../../src/chat/visible.ts';
-import { shortTime } from '../../../src/chat/words.ts';
+import { shortTime } from '../../../src/words/cards.ts';
 import type { Data } from '../../../src/domain/data.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { dataOf, finalOf, type Recorded } from './recorded.ts';
@@ -23,10 +23,10 @@ const DIFFERENCES: readonly Difference[] = [
   },
   {
     what: 'how many lines of a folded text stand there',
-    why: 'phones have little room: Slack shows three lines, Discord one that names them, the console one',
+    why: 'phones have little room: Slack shows three lines or, of many texts, one that counts them, Discord one that names them, the console one',
     adds: {
-      slack: /^(Not|shown|here:|more|lines|of|All|it:|and|\d+)$/,
-      discord: /^(Not|shown|here:|more|lines?|of|All|it:|folded\.?|texts?|and|\d+)$/,
+      slack: /^(Not|shown|here:|more|lines,?|of|All|it:|and|folded|texts\.|\d+)$/,
+      discord: /^(Not|shown|here:|more|lines?,?|of|All|it:|folded\.?|texts?\.?|and|\d+)$/,
       console: /^(┊|…|more|lines|\d+)$/,
     },
   },
@@ -39,6 +39,16 @@ const DIFFERENCES: readonly Difference[] = [
     what: 'the sign of the tone',
     why: 'a coloured dot in Slack and Discord, a colour at the console',
     adds: { console: /^[●│─]+$/ },
+  },
+  {
+    what: 'how a command begins in a Slack thread',
+    why: 'Slack takes no slash commands there, but a mention of the bot',
+    adds: { slack: /^@lockstep$/ },
+  },
+  {
+    what: 'who is called to an approval',
+    why: 'the first posting of the card mentions them; the console has nobody to call',
+    adds: { slack: /^slack:U\w+$/, discord: /^discord:\d+$/ },
   },
   { what: 'a card while members are being asked', why: 'it is there only where a look took over 2 s' },
   { what: 'how often a card was edited', why: 'edits are coalesced by time: the first and the last state count' },
@@ -56,7 +66,7 @@ const DIFFERENCES: readonly Difference[] = [
   },
   {
     what: 'which member was first',
-    why: 'each side has a cluster of its own, whose members work side by side: process ids, sizes, who was asked for the rows',
+    why: 'members work side by side, on a cluster of its own for each side: process ids, sizes, who was asked for the rows',
   },
 ];
 
@@ -74,7 +84,8 @@ export interface Told {
 export function told({ messages }: Side): readonly Told[] {
   const ids = new Set(
     messages.flatMap((each) => [
-      ...(/\bIncident (i[0-9a-z]{6})\b/.exec(finalOf(each).message.summary)?.slice(1) ?? []),
+      // The incident's card ends with its id.
+      ...(/"text":"[^"]* · (i[0-9a-z]{6})"/.exec(JSON.stringify(finalOf(each).message.blocks))?.slice(1) ?? []),
       ...dataOf(each).flatMap((data) => (data.kind === 'plan' && data.run !== null ? [data.run] : [])),
     ]),
   );
@@ -121,10 +132,12 @@ function shared(text: string): string {
     .replace(/(console|slack|discord):(ADA|BEN|ada|ben)/g, (_, __, name: string) => name.toUpperCase())
     .replace(/lxd\.daemon\[\d+\]/g, 'lxd.daemon[PID]')
     .replace(/on (the )?disk of m\d/g, 'on disk of MEMBER')
+    .replace(/live through m\d/g, 'live through MEMBER')
+    .replace(/from m\d’s disk/g, 'from the disk of MEMBER')
     .replace(/: done [a-z]+=.*$/, ': done')
     .replace(/\b[0-9a-f]{12,64}\b/g, 'HASH')
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?UTC|Z)?/g, 'TIME')
-    .replace(/\b\d\d:\d\d:\d\d\b/g, 'TIME')
+    .replace(/\b\d\d:\d\d(:\d\d\b|Z)/g, 'TIME')
     .replace(/\b\d+(\.\d+)? ?(ms|s|min|h)\b( \d+ ?(s|min)\b)?/g, 'SPAN');
 }
 
@@ -198,8 +211,9 @@ function words(text: string): readonly string[] {
     .filter((word) => word !== '' && !/^[│─·|]+$/.test(word));
 }
 
-export function lostWords(_side: string, recorded: Recorded, read: string): readonly string[] {
+export function lostWords(side: string, recorded: Recorded, read: string): readonly string[] {
   const there = new Set(words(read));
+  if (side.startsWith('slack') && there.has('@lockstep')) there.add('/lxd');
   return words(plainOf(recorded)).filter((word) => !there.has(word));
 }
 

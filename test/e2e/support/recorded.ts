@@ -1,5 +1,5 @@
 /** What went through a chat port: every message with all that it has been, in the order in which they were posted. */
-import type { ChatAdapter } from '../../../src/app/surface.ts';
+import type { ChatAdapter } from '../../../src/app/door/surface.ts';
 import type { Data } from '../../../src/domain/data.ts';
 import type { Message } from '../../../src/chat/message.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../../src/ports/chat.ts';

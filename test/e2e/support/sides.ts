@@ -180,7 +180,7 @@ function lineOf({ command, options }: Typed): string {
 type Holder = Readonly<Record<string, unknown>>;
 
 /** Slack's `actions` blocks and Discord's rows alike: elements with the words that a person reads. */
-function buttonLabels(holders: readonly Holder[]): readonly string[] {
+export function buttonLabels(holders: readonly Holder[]): readonly string[] {
   return holders.flatMap((holder) => {
     const elements = (holder['elements'] ?? holder['components'] ?? []) as readonly Holder[];
     return elements

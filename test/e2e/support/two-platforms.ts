@@ -1,7 +1,7 @@
 /** One incident across platforms: asked for on one, approved on the other, on whatever cluster the configuration leads to. */
 import { expect } from 'vitest';
-import type { Platform } from '../../../src/domain/person.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
+import type { Platform } from '../../../src/domain/policy/person.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
 import { clustersFor, openDiscord, openService, openSlack, type Cleanup, type Running } from './chat-world.ts';
@@ -53,7 +53,7 @@ export async function recoverAcross(both: Both, asked: 'slack' | 'discord', clus
   await both.on[approved].press('ben', 'Approve');
   for (const card of cards) {
     expect(dataOf(card).at(-1)).toMatchObject({ kind: 'run', state: 'succeeded' });
-    expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('succeeded');
+    expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('in step again');
   }
   const run = await both.service.lockstep.store.listRuns({ limit: 1 });
   expect(run[0]?.approvals.map(({ by }) => by.split(':')[0])).toEqual([approved]);

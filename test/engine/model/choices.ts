@@ -128,7 +128,7 @@ export const COMMANDS: readonly fc.Arbitrary<Command>[] = [
     .map(([times, steps]) => crashes(times, steps)),
   fc
     .tuple(
-      fc.constantFrom('row', 'lxcfs', 'disk', 'serving', 'stopped', 'mended'),
+      fc.constantFrom('row', 'refreshed', 'disk', 'serving', 'stopped', 'mended'),
       fc.constantFrom('here', 'before-verify'),
     )
     .map(([what, place]) => change(what, place)),

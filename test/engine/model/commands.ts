@@ -4,8 +4,8 @@
  * held against the invariants.
  */
 import type fc from 'fast-check';
-import type { StepKind } from '../../../src/domain/plan.ts';
-import { isEnded, type Run } from '../../../src/domain/run.ts';
+import type { StepKind } from '../../../src/domain/plan/plan.ts';
+import { isEnded, type Run } from '../../../src/domain/run/run.ts';
 import type { Fault } from './members.ts';
 import { isSending, quiet } from './gates.ts';
 import type { System } from './system.ts';
@@ -79,7 +79,7 @@ export function approve(person: string, alone: boolean): Command {
   const words = alone ? `approve --no-wait --break-glass "it burns"` : 'approve --no-wait';
   return command(`${person}: ${words}`, async (model, system) => {
     const { pending } = model;
-    await system.type(person, words);
+    await system.type(person, words.replace('approve', `approve ${(await system.newest())?.id ?? ''}`));
     if (pending === null) return;
     if (isOver(model, system)) return settlePending(model, system);
     const who = principal(person);
@@ -98,7 +98,7 @@ export function approve(person: string, alone: boolean): Command {
 export function reject(person: string): Command {
   return command(`${person} rejects`, async (model, system) => {
     const { pending } = model;
-    await system.type(person, 'reject not tonight');
+    await system.type(person, `reject ${(await system.newest())?.id ?? ''} not tonight`);
     if (pending === null) return;
     if (isOver(model, system)) return settlePending(model, system);
     const who = principal(person);
@@ -128,6 +128,9 @@ export function resume(person: string, verdict: string): Command {
   });
 }
 
+/** Buttons that ask, and change nothing. */
+const READING: ReadonlySet<string> = new Set(['Details', 'Look again', 'Timeline']);
+
 /** Presses a button that the newest run shows. */
 export function press(person: string, nth: number): Command {
   return command(`${person} presses ${nth}`, async (model, system) => {
@@ -140,6 +143,8 @@ export function press(person: string, nth: number): Command {
     if (button.label === 'Break glass') return followPress(approve(person, true), model, system, person, button.token);
     if (button.label === 'Reject') return followPress(reject(person), model, system, person, button.token);
     await system.press(person, button.token);
+    if (READING.has(button.label)) return;
+    if (button.label === 'Draft the new plan') return readBack(model, system);
     if (run.state === 'paused' || run.state === 'approved' || run.state === 'running') return;
     throw new Error(`${run.state} offers ${button.label}`);
   });

@@ -2,9 +2,9 @@
  * What the model-based tests write down while Lockstep works: every change in the store and every text on a member, in order.
  * The invariants are judged over this list alone, and over nothing that the engine says of itself.
  */
-import type { MemberName, RunId } from '../../../src/domain/ids.ts';
-import type { Run, RunState } from '../../../src/domain/run.ts';
-import type { NewTimelineEntry } from '../../../src/domain/timeline.ts';
+import type { MemberName, RunId } from '../../../src/domain/base/ids.ts';
+import type { Run, RunState } from '../../../src/domain/run/run.ts';
+import type { NewTimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 
 /** How one member really is, whatever was read of it. */
 interface Truth {

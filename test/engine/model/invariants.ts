@@ -2,9 +2,10 @@
  * What must hold of every list of events, whatever was clicked, lost or killed. Written from the design, not from the engine: the
  * table of transitions here is a second one on purpose.
  */
-import type { Run, RunState } from '../../../src/domain/run.ts';
-import type { TimelineKind } from '../../../src/domain/timeline.ts';
+import type { Run, RunState } from '../../../src/domain/run/run.ts';
+import type { TimelineKind } from '../../../src/domain/timeline/timeline.ts';
 import type { Event } from './events.ts';
+import { whyOf } from '../../support/why.ts';
 
 type StateEvent = Extract<Event, { kind: 'state' }>;
 type ProbeEvent = Extract<Event, { kind: 'probe' }>;
@@ -12,9 +13,10 @@ type ProbeEvent = Extract<Event, { kind: 'probe' }>;
 const LEGAL: Readonly<Record<string, readonly RunState[]>> = {
   'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted'],
   approved: ['running', 'stale', 'expired', 'aborted'],
-  running: ['running', 'paused', 'succeeded', 'failed', 'aborted'],
-  paused: ['running', 'succeeded', 'aborted'],
+  running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted'],
+  paused: ['running', 'accepted', 'aborted'],
   succeeded: ['rolled-back'],
+  accepted: ['rolled-back'],
   aborted: ['rolled-back'],
 };
 
@@ -26,6 +28,7 @@ const ON_RECORD: Readonly<Record<RunState, readonly TimelineKind[]>> = {
   running: ['run-started', 'run-resumed'],
   paused: ['run-paused'],
   succeeded: ['run-ended'],
+  accepted: ['run-ended'],
   failed: ['run-ended'],
   'rolled-back': ['run-ended'],
   aborted: ['run-ended'],
@@ -37,6 +40,7 @@ const ON_RECORD: Readonly<Record<RunState, readonly TimelineKind[]>> = {
 
 const ENDS: readonly RunState[] = [
   'succeeded',
+  'accepted',
   'failed',
   'rolled-back',
   'aborted',
@@ -60,7 +64,7 @@ export function violations(events: readonly Event[], rules: Rules): readonly str
     ...facts(events),
     ...approvals(events, rules),
     ...oneActive(events),
-    ...successes(events),
+    ...successes(events, rules.approvers),
     ...intents(events),
     ...repeats(events),
     ...aborts(events),
@@ -125,20 +129,29 @@ function oneActive(events: readonly Event[]): readonly string[] {
   });
 }
 
-/** Success rests on the last reading of all members, or on a person's word once every step is done. */
-function successes(events: readonly Event[]): readonly string[] {
+/**
+ * Success rests on the last reading of all members, and on nobody's word: where one stands for a step that changes or protects something,
+ * or for the verification, the end is `accepted`, and the word is that of an approver who did not ask for the run.
+ */
+function successes(events: readonly Event[], approvers: readonly string[]): readonly string[] {
   let seen: ProbeEvent | null = null;
   return events.flatMap((event) => {
     if (event.kind === 'probe' && event.by === 'engine') seen = event;
-    if (event.kind !== 'state' || event.to !== 'succeeded') return [];
-    const verified = event.entries.some(({ kind }) => kind === 'verified');
-    if (verified)
-      return isAsPlanned(event.after, seen) ? [] : [`${event.run} succeeded, and the members are not as planned`];
-    const open = event.after.steps.filter(({ state }) => state !== 'done');
-    const byPerson =
-      event.from === 'paused' &&
-      event.entries.some(({ kind, text }) => kind === 'run-ended' && text.includes('console:'));
-    return byPerson && open.length === 0 ? [] : [`${event.run} succeeded unverified, with ${open.length} open steps`];
+    if (event.kind !== 'state' || (event.to !== 'succeeded' && event.to !== 'accepted')) return [];
+    const { run, to, from, after, entries } = event;
+    const words = after.steps.filter(({ id, takenBy }) => takenBy !== undefined && !/-await-/.test(id));
+    const open = after.steps.filter(({ state }) => state !== 'done');
+    const isVerified = entries.some(({ kind }) => kind === 'verified');
+    const acceptedBy = from === 'paused' ? [/^(console:\S+)/.exec(whyOf(after))?.[1] ?? 'nobody'] : [];
+    const people = [...words.map(({ takenBy = '' }) => takenBy.split(' ')[0] ?? ''), ...acceptedBy];
+    const isAlone = (by: string): boolean => by === after.requestedBy || !approvers.includes(by);
+    return [
+      ...(isVerified && !isAsPlanned(after, seen) ? [`${run} is ${to}, and the members are not as planned`] : []),
+      ...(isVerified || to === 'accepted' ? [] : [`${run} succeeded unverified`]),
+      ...(open.length === 0 ? [] : [`${run} is ${to} with ${open.length} open steps`]),
+      ...(people.length > 0 === (to === 'accepted') ? [] : [`${run} is ${to} on the word of ${people.length} people`]),
+      ...people.filter(isAlone).map((by) => `${run} is ${to} on the word of ${by}`),
+    ];
   });
 }
 

@@ -3,16 +3,16 @@
  * every text against the run that it belongs to: only what was approved is ever executed. A command whose connection was lost can
  * take effect later, as long as its own limit lasts.
  */
-import { assertNever } from '../../../src/domain/assert-never.ts';
+import { assertNever } from '../../../src/domain/base/assert-never.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
-import type { Run } from '../../../src/domain/run.ts';
+import type { Run } from '../../../src/domain/run/run.ts';
 import type { ExecOutcome, ExecRequest, Target, Transport } from '../../../src/ports/transport.ts';
-import type { PlanStep, StepKind } from '../../../src/domain/plan.ts';
+import type { PlanStep, StepKind } from '../../../src/domain/plan/plan.ts';
 import type { Store } from '../../../src/ports/store.ts';
-import { requireMemberName } from '../../../src/domain/ids.ts';
+import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import type { FakeMarkers } from '../../support/markers.ts';
 import type { FakeCluster } from '../../support/fake-cluster.ts';
-import { orderText, requireOrder } from '../../support/order-text.ts';
+import { LOST, orderText, requireOrder } from '../../support/order-text.ts';
 import type { Event } from './events.ts';
 import type { Gates } from './gates.ts';
 
@@ -102,6 +102,7 @@ export function reachThrough({ members, store, gates, events, markers, now }: Me
 
   return {
     async exec(target, request) {
+      if (request.text.startsWith(LOST)) return { ...NOTHING, kind: 'exited', code: 4 };
       if (!request.text.startsWith('look ')) return order(target, request);
       await gates.wait('look');
       return look(target, request);

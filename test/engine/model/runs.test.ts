@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { STRATEGIES } from '../../../src/domain/plan.ts';
+import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { NOW } from '../../support/observation.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -74,7 +74,8 @@ afterAll(() => {
     expect.arrayContaining([
       ...['running → running', 'running → paused', 'paused → running', 'running → aborted', 'approved → stale'],
       ...['succeeded → rolled-back', 'aborted → rolled-back', 'awaiting-approval → expired'],
-      ...STRATEGIES.map((strategy) => `${strategy}: running → succeeded`),
+      // An upgrade begins with files on the members, which the model has not: rehearsals play it.
+      ...STRATEGIES.filter((one) => one !== 'upgrade').map((strategy) => `${strategy}: running → succeeded`),
     ]),
   );
 });

@@ -4,21 +4,22 @@
  */
 import { createFakeMarkers, type FakeMarkers } from '../../support/markers.ts';
 import { COMMANDS } from '../../../commands/index.ts';
-import type { AppDeps } from '../../../src/app/deps.ts';
-import { createInbound, type HandleInbound } from '../../../src/app/inbound.ts';
-import { actionsOf } from '../../../src/app/run-actions.ts';
-import type { ClusterConfig } from '../../../src/domain/cluster.ts';
-import type { Run } from '../../../src/domain/run.ts';
+import type { AppDeps } from '../../../src/app/call/deps.ts';
+import { createInbound, type HandleInbound } from '../../../src/app/door/inbound.ts';
+import { actionsOf } from '../../../src/app/run/run-actions.ts';
+import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
 import { createOutbox, type Outbox } from '../../../src/engine/outbox.ts';
-import { createPresent } from '../../../src/app/present.ts';
+import { whyLapsed } from '../../../src/app/call/givers.ts';
+import { createPresent } from '../../../src/app/run/present.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock, Timers } from '../../../src/ports/system.ts';
 import { aPerson } from '../../support/cluster.ts';
-import { SILENT } from '../../support/engine.ts';
+import { SILENT } from '../../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../../support/fake-cluster.ts';
 import { mortal } from '../../support/mortal.ts';
 import { NOW } from '../../support/observation.ts';
@@ -173,7 +174,10 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       log,
       codeVersion: version,
       failpoints,
+      whyLapsed: (run) => whyLapsed({ store, clusters: [cluster], chats }, run),
       onChange: () => outbox.kick(),
+      tell: () => undefined,
+      onStranded: () => undefined,
     });
     const deps: AppDeps = {
       clusters: [cluster],

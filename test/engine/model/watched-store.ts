@@ -1,7 +1,7 @@
 /** A store that writes every change of a run down as an event, with what the same commit put on the timeline. */
-import type { RunId } from '../../../src/domain/ids.ts';
-import type { Run, RunState } from '../../../src/domain/run.ts';
-import type { TimelineEntry } from '../../../src/domain/timeline.ts';
+import type { RunId } from '../../../src/domain/base/ids.ts';
+import type { Run, RunState } from '../../../src/domain/run/run.ts';
+import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Event } from './events.ts';
 

@@ -1,6 +1,6 @@
 /** What happens around Lockstep, as commands of a model-based test: members, connections, another installation, the chat. */
 import { aCluster } from '../../support/cluster.ts';
-import { requireRunId } from '../../../src/domain/ids.ts';
+import { requireRunId } from '../../../src/domain/base/ids.ts';
 import { command, goOnUntil, type Command } from './commands.ts';
 import type { Fault } from './members.ts';
 
@@ -19,7 +19,7 @@ export function blind(looks: number): Command {
 
 const BLEMISHES = {
   row: { row: 433 },
-  lxcfs: { facts: { lxcfsPid: 7 } },
+  refreshed: { facts: { changes: [{ id: '9', status: 'Done', summary: 'Auto-refresh snap "lxd"', spawn: null }] } },
   disk: { facts: { disk: { databaseBytes: 9, freeBytes: 1 } } },
   serving: { daemon: 'serving' },
   stopped: { daemon: 'stopped' },

@@ -6,6 +6,7 @@
 set -eu
 dir=$1 code=$2 size=$3 root=$1/root
 
+[ -z "${LOCKSTEP_LAB_TOOLS:-}" ] || mount -t overlay -o "ro,lowerdir=$LOCKSTEP_LAB_TOOLS:/usr" tools /usr
 hostname "$(cat "$root/etc/hostname")"
 mount --bind "$root" "$root"
 mount --rbind /usr "$root/opt/host/usr"

@@ -20,7 +20,7 @@ make_root() {
     [ ! -x "/usr/bin/$tool" ] || ln -sf "/opt/host/usr/bin/$tool" "$root/usr/bin/$tool"
   done
   ln -s /opt/host/usr/sbin/sshd "$root/usr/sbin/sshd"
-  for tool in snap systemctl journalctl labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
+  for tool in snap systemctl systemd-run unsquashfs journalctl labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
   make_etc "$root/etc" "$2"
   make_snap "$1"
 }
@@ -41,8 +41,10 @@ make_etc() {
     printf 'auth sufficient pam_permit.so\naccount sufficient pam_permit.so\nsession sufficient pam_permit.so\n' > "$etc/pam.d/$file"
   done
   printf 'Defaults !syslog, logfile=/lab/state/sudo.log\nDefaults secure_path="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"\nroot ALL=(ALL) ALL\n@includedir /etc/sudoers.d\n' > "$etc/sudoers"
+  # sudo-rs reads this one first, and complains of what it does not know, such as a log file.
+  grep -v '^Defaults !syslog' "$etc/sudoers" > "$etc/sudoers-rs"
   echo 'ops ALL=(ALL) NOPASSWD: ALL' > "$etc/sudoers.d/ops"
-  chmod 440 "$etc/sudoers" "$etc/sudoers.d/ops"
+  chmod 440 "$etc/sudoers" "$etc/sudoers-rs" "$etc/sudoers.d/ops"
   cp /etc/ld.so.cache "$etc/" 2>/dev/null || true
   # Group lookups and name resolution of LXD must not wait for a server that no member can reach
   : > "$etc/resolv.conf"
@@ -52,13 +54,17 @@ make_snap() {
   local dir=$1 root=$1/root
   mkdir -p "$dir/commands"
   cp "$HERE"/member/commands/* "$dir/commands/"
-  printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\nexec /snap/lxd/current/bin/lxd "$@"\n' > "$root/snap/bin/lxd"
+  printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\nexec /lab/commands/run-lxd "$@"\n' > "$root/snap/bin/lxd"
   printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\nexec /opt/host/usr/bin/lxc "$@"\n' > "$root/snap/bin/lxc"
   chmod +x "$root"/snap/bin/*
-  mkdir -p "$root/snap/lxd/502/bin"
-  ln "$LAB/store/502/lxd" "$root/snap/lxd/502/bin/lxd"
-  ln -s /lab/commands "$root/snap/lxd/502/commands"
-  ln -s 502 "$root/snap/lxd/current"
+  make_first_revision "$root/snap/lxd"
   cp /usr/bin/cat "$root/opt/lab/fake/lxcfs"
   cp /usr/bin/cat "$root/opt/lab/fake/lxd"
+}
+
+make_first_revision() {
+  mkdir -p "$1/502/bin"
+  ln -f "$LAB/store/502/lxd" "$1/502/bin/lxd"
+  ln -sfn /lab/commands "$1/502/commands"
+  ln -s 502 "$1/current"
 }

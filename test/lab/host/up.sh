@@ -58,6 +58,7 @@ make_store() {
   cp /usr/bin/lxd "$LAB/store/502/lxd"
   /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/501/lxd" 313 5.0.2 5.0.1
   /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/500/lxd" 306 5.0.2 5.0.0
+  add_builds "${LOCKSTEP_LAB_BUILDS:-$PAIR}"
 }
 
 install_member() {
@@ -71,7 +72,7 @@ install_member() {
   echo "${LOCKSTEP_LAB_STOP_SECONDS:-15}" > "$dir/state/stop-seconds"
   echo "c${member#m}" > "$dir/state/instances"
   mkfifo "$dir/power"
-  printf '#!/bin/sh\n[ ! -s /lab/state/slow ] || sleep "$(cat /lab/state/slow)"\n[ ! -x /lab/state/greeting ] || /lab/state/greeting\nexec /bin/sh "$@"\n' > "$dir/login"
+  printf '#!/bin/sh\n[ ! -s /lab/state/slow ] || sleep "$(cat /lab/state/slow)"\n[ ! -x /lab/state/greeting ] || /lab/state/greeting\n[ ! -e /tmp/input.$$ ] || { exec </tmp/input.$$; rm /tmp/input.$$; }\nexec /bin/sh "$@"\n' > "$dir/login"
   chmod +x "$dir/login"
   ssh-keygen -q -t ed25519 -N '' -C "$member" -f "$dir/state/hostkey"
   cp "$LAB/key.pub" "$dir/authorized_keys"

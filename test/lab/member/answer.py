@@ -20,6 +20,18 @@ def fail(text, code=1):
     return Answer(code, err=text + "\n")
 
 
+def snap_fail(text):
+    """An error as snap prints it: broken at 80 columns, and what follows stands under the first word."""
+    lines, line = [], "error:"
+    for word in text.split(" "):
+        if len(line) + 1 + len(word) > 80:
+            lines.append(line)
+            line = f"       {word}"
+        else:
+            line += f" {word}"
+    return fail("\n".join([*lines, line]))
+
+
 def read(path, default=""):
     """The stripped text of a small file, or the default when it is not there."""
     try:

@@ -44,11 +44,11 @@ class Changes:
         self.save()
 
     def in_progress(self):
-        return next((change for change in self.all if change["status"] == "Doing"), None)
+        return next((change for change in self.all if change["status"] in ("Doing", "Abort")), None)
 
     def list(self, absolute):
         if not self.all:
-            return fail("error: no changes found")
+            return Answer(err="no changes found\n")
         rows = [("ID", "Status", "Spawn", "Ready", "Summary")]
         rows += [(c["id"], c["status"], when(c["spawn"], absolute), when(c["ready"], absolute), c["summary"]) for c in self.all]
         return Answer(out=table(rows) + "\n")

@@ -1,5 +1,7 @@
 """Processes that stand for what LXD keeps running beside its daemon: LXCFS and one monitor per container.
 
+From LXD 5.21 on each start of LXD brings a new LXCFS; an old one goes on for as long as a container has it, and ends with the last.
+
 They do nothing but exist, under the names the real ones have: `lxcfs`, and `[lxc monitor] PATH NAME` whose command name is
 `lxd`, because the monitor is a child of that binary. Deaths are written to /lab/state/impact: a test reads there what a repair cost.
 """
@@ -21,7 +23,9 @@ class Fakes:
     def __init__(self, processes):
         self.processes = processes
         self.monitors = {}
-        self.lxcfs = None
+        self.sessions = []
+        self.served_by = {}  # monitor's name: pid of its LXCFS
+        self.lxcfs = None  # the newest, which the pid file names
 
     def _start(self, path, title):
         """`cat` on a pipe nobody writes to: it needs no argument, so that its whole command line can be the title."""
@@ -30,18 +34,39 @@ class Fakes:
         os.close(ours)
         return pid, theirs
 
-    def start_lxcfs(self):
-        if self.lxcfs is not None:
+    def start_session(self, title):
+        pid, pipe = self._start("/opt/lab/fake/lxd", title)
+        self.sessions.append((pid, pipe))
+        return pid
+
+    def end_sessions(self):
+        """`cat` ends when nobody can write to it any more."""
+        for _, pipe in self.sessions:
+            os.close(pipe)
+        self.sessions.clear()
+
+    def start_lxcfs(self, anew=False):
+        if self.lxcfs is not None and not anew:
             return
+        before = self.lxcfs
         self.lxcfs, pipe = self._start("/opt/lab/fake/lxcfs", f"lxcfs {COMMON}/var/lib/lxcfs -p {LXCFS_PID}")
         write(LXCFS_PID, str(self.lxcfs))
         background(self._watch_lxcfs(self.lxcfs, pipe))
+        self._end_if_unused(before)
+
+    def _end_if_unused(self, pid):
+        if pid is not None and pid != self.lxcfs and pid not in self.served_by.values():
+            os.kill(pid, 15)
 
     async def _watch_lxcfs(self, pid, pipe):
-        await self.processes.ended(pid)
+        code = await self.processes.ended(pid)
         os.close(pipe)
-        self.lxcfs = None
-        record(f"lxcfs-died {len(self.monitors)} instances running")
+        if pid == self.lxcfs:
+            self.lxcfs = None
+        elif code == -15:  # nobody had it any more
+            return
+        cut = [name for name, own in self.served_by.items() if own == pid]
+        record(f"lxcfs-died {len(cut)} instances running")
 
     def start_instances(self):
         """Start the instances that ran last, as LXD does once it serves; those that run already are left alone."""
@@ -49,6 +74,7 @@ class Fakes:
             if name not in self.monitors:
                 title = f"[lxc monitor] {COMMON}/lxd/containers {name}"
                 self.monitors[name] = self._start("/opt/lab/fake/lxd", title)
+                self.served_by[name] = self.lxcfs
                 background(self._watch_monitor(name))
 
     async def _watch_monitor(self, name):
@@ -56,6 +82,7 @@ class Fakes:
         code = await self.processes.ended(pid)
         os.close(pipe)
         del self.monitors[name]
+        self._end_if_unused(self.served_by.pop(name))
         if code != -15:  # SIGTERM is how stop_instances() ends them, and it records that itself
             record(f"instance-died {name}")
 

@@ -17,6 +17,8 @@ from fakes import Fakes  # noqa: E402
 from journal import Journal  # noqa: E402
 from labctl import Labctl  # noqa: E402
 from snapd import Snapd  # noqa: E402
+from snapfiles import Unsquashfs  # noqa: E402
+from timers import Timers  # noqa: E402
 from units import Units  # noqa: E402
 
 CONTROL = "/run/lab-init.sock"
@@ -64,10 +66,11 @@ class Init:
         self.processes = Processes()
         self.journal = Journal("/lab/state/journal")
         self.fakes = Fakes(self.processes)
+        self.timers = Timers(self.processes)
         self.units = Units(self)
         self.snapd = Snapd(self)
         self.tools = {"systemctl": self.units.command, "snap": self.snapd.command, "journalctl": self.journal.command,
-                      "labctl": Labctl(self).command}
+                      "labctl": Labctl(self).command, "systemd-run": self.timers.command, "unsquashfs": Unsquashfs().command}
 
     def start_sshd(self):
         log = os.open("/lab/state/sshd.log", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)

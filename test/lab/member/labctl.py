@@ -1,5 +1,6 @@
 """`labctl`: what the lab itself, and the snap's scripts, ask the member's init for. No part of a real member."""
 import os
+import re
 
 from answer import Answer, fail, read, write
 from fakes import record
@@ -12,13 +13,16 @@ class Labctl:
 
     async def command(self, argv, root):
         verbs = {"lxcfs": self.lxcfs, "impact": self.impact, "instances-stop": self.instances_stop, "install": self.install,
-                 "pending": self.pending, "pending-end": self.pending_end, "sshd-restart": self.sshd_restart, "status": self.status}
+                 "pending": self.pending, "pending-end": self.pending_end, "sshd-restart": self.sshd_restart, "status": self.status,
+                 "session": self.session, "session-end": self.session_end}
         if not root or not argv or argv[0] not in verbs:
             return fail(f"usage: labctl {'|'.join(verbs)} ... (as root)", 64)
         return await verbs[argv[0]](*argv[1:])
 
     async def lxcfs(self):
-        self.init.fakes.start_lxcfs()
+        """What the snap's start script does about LXCFS: from LXD 5.21 on a new one each time; here also where a test wants that."""
+        version = [int(part) for part in re.findall(r"\d+", self.init.snapd.version(self.init.snapd.revision))[:2]]
+        self.init.fakes.start_lxcfs(anew=version >= [5, 21] or os.path.exists("/lab/state/new-lxcfs"))
         return Answer()
 
     async def impact(self, *words):
@@ -46,6 +50,17 @@ class Labctl:
         for change in self.init.snapd.changes.all:
             if change["id"] == wanted:
                 self.init.snapd.changes.end(change)
+        return Answer()
+
+    async def session(self):
+        """Somebody has `lxc monitor` open: a process with the scope that snapd gives it."""
+        write("/lab/state/scope", "0::/user.slice/user-1000.slice/user@1000.service/app.slice/snap.lxd.lxc-lab.scope")
+        pid = self.init.fakes.start_session("lxc monitor")
+        mount = self.init.processes.start("/opt/host/usr/bin/mount", ["mount", "--bind", "/lab/state/scope", f"/proc/{pid}/cgroup"])
+        return Answer(out=f"{pid}\n") if await self.init.processes.ended(mount) == 0 else fail("the scope of a session can't be shown here")
+
+    async def session_end(self):
+        self.init.fakes.end_sessions()
         return Answer()
 
     async def sshd_restart(self):

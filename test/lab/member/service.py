@@ -40,9 +40,6 @@ class Daemon(Unit):
                 "ExecMainStatus": self.status, "ExecMainStartTimestamp": stamp(self.started), "Type": "simple",
                 "Restart": "on-failure", "TimeoutStopUSec": "10min"}
 
-    def unit_file_state(self):
-        return "enabled" if self.enabled else "disabled"
-
     def start(self):
         if self.active not in ("active", "activating"):
             self.restarts = 0

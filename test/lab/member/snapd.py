@@ -4,11 +4,15 @@ A start or a refresh ends in the snap's own activation, `lxd activateifneeded`, 
 long as the daemon waits for other members or has no leader, and so does the change. --no-wait returns at once.
 A revision is a directory of /lab/store with a file `version`; installing one links it below /snap/lxd.
 """
+import asyncio
 import os
-import re
+import time
 
-from answer import Answer, background, fail, read, table, write
+import snapfiles
+from answer import Answer, background, fail, read, snap_fail, table, write
 from changes import Changes
+from sessions import running_apps
+from settings import Settings
 
 STORE, SNAPS = "/lab/store", "/lab/root/snap/lxd"  # both on one mount, so that installing is a hard link
 REFRESH = ['Ensure prerequisites for "lxd" are available', 'Download snap "lxd" ({rev}) from channel "{channel}"', 'Mount snap "lxd" ({rev})',
@@ -18,17 +22,24 @@ REFRESH = ['Ensure prerequisites for "lxd" are available', 'Download snap "lxd" 
 STOP, LINK, START = 4, 6, 8
 
 
+RERUN = 'Prepare snap "/var/lib/snapd/snaps/lxd_{rev}.snap" ({rev})'  # instead of the download, where the revision is kept
+
+
 class Snapd:
     def __init__(self, init):
         self.init = init
         self.changes = Changes()
+        self.settings = Settings()
 
     def boot(self):
+        os.makedirs("/snap/core22/current", exist_ok=True)
+        for revision in self.installed():
+            snapfiles.keep(revision)
         for change in self.changes.all:
-            if change["status"] == "Doing" and change["kind"] != "pending":
+            if change["status"] in ("Doing", "Abort") and change["kind"] != "pending":
                 self.changes.end(change)
         if self.init.units.socket.enabled and read("/lab/state/stopped") == "":
-            background(self.activate())
+            background(self.init.units.activation.run())
 
     @property
     def revision(self):
@@ -36,6 +47,10 @@ class Snapd:
 
     def version(self, revision):
         return read(f"{STORE}/{revision}/version")
+
+    def installed(self):
+        """Every installed revision, the one that is current last."""
+        return sorted((r for r in os.listdir(SNAPS) if r.isdigit() and r != self.revision), key=int) + [self.revision]
 
     async def command(self, argv, root):
         flags = [a for a in argv if a.startswith("-")]
@@ -47,8 +62,14 @@ class Snapd:
             return self.list_refresh(names)
         if verb in reading:
             return reading[verb](names, flags)
+        of_files = {"download": snapfiles.download, "ack": snapfiles.ack, "known": snapfiles.known, "install": snapfiles.install}
+        of_host = {"get": self.settings.get, "set": self.settings.set, "unset": self.settings.unset, "abort": self.abort}
+        if verb in of_files or verb in of_host:
+            if not root and verb not in ("download", "known"):
+                return fail("error: access denied (try with sudo)")
+            return of_host[verb](names) if verb in of_host else await of_files[verb](self, names, options_of(flags))
         changing = {"start": self.start, "stop": self.stop, "restart": self.restart, "refresh": self.refresh, "revert": self.revert,
-                    "logs": self.logs}
+                    "logs": self.logs, "switch": self.switch}
         if verb not in changing:
             return fail(f'error: unknown command "{verb}", see \'snap help\'.', 64)
         if not root:
@@ -63,25 +84,24 @@ class Snapd:
         return Answer(out=table([("snap", "2.63"), ("snapd", "2.63"), ("series", "16"), ("debian", "12"), ("kernel", os.uname().release)]))
 
     def notes(self, revision):
+        words = [word for word, file in (("in-cohort", "cohort"), ("held", "held")) if os.path.exists(f"/lab/state/{file}")]
         if revision != self.revision:
-            return "disabled"
-        words = [word for word, file in (("held", "held"), ("in-cohort", "cohort")) if os.path.exists(f"/lab/state/{file}")]
+            words = ["disabled", *(word for word in words if word == "held")]
         return ",".join(words) or "-"
 
     def list(self, names, flags):
         if names and names != ["lxd"]:
             return fail("error: no matching snaps installed")
-        installed = sorted((r for r in os.listdir(SNAPS) if r != "current"), key=int)
         rows = [("Name", "Version", "Rev", "Tracking", "Publisher", "Notes")]
-        for revision in installed if "--all" in flags else [self.revision]:
+        for revision in self.installed() if "--all" in flags else [self.revision]:
             rows.append(("lxd", self.version(revision), revision, read("/lab/state/tracking"), "canonical✓", self.notes(revision)))
         return Answer(out=table(rows))
 
     def services(self, _names, _flags):
-        rows = [("Service", "Startup", "Current", "Notes"), ("lxd.activate", "enabled", "inactive", "-")]
+        rows = [("Service", "Startup", "Current", "Notes"), ("lxd.activate", self.init.units.activation.unit_file_state(), "inactive", "-")]
         for name, unit in (("lxd.daemon", self.init.units.daemon), ("lxd.user-daemon", self.init.units.user_daemon)):
             running = "active" if unit.active in ("active", "activating") else "inactive"
-            rows.append((name, unit.unit_file_state(), running, "socket-activated"))
+            rows.append((name, unit.socket.unit_file_state(), running, "socket-activated"))
         return Answer(out=table(rows))
 
     def list_changes(self, _names, flags):
@@ -101,6 +121,8 @@ class Snapd:
         """What the store has for the member; a hold keeps nothing out of it."""
         if names:
             return fail("error: --list does not accept additional arguments")
+        if self.settings.store_is_closed():
+            return snap_fail(f"cannot list updates: {snapfiles.OFFLINE}")
         head = self.head()
         if head == self.revision:
             return Answer(err="All snaps up to date.\n")
@@ -143,15 +165,18 @@ class Snapd:
         task = f'Run service command "{word}" for services ["activate" "daemon" "user-daemon"] of snap "lxd"'
         return self.changing("service-control", "Running service command", [task], flags, work, said)
 
-    async def start(self, _names, flags):
+    async def start(self, names, flags):
+        """A service that is switched off starts, too, and stays switched off. One that has sockets gets no more than these."""
         for unit in self.init.units.all.values() if "--enable" in flags else ():
             unit.enable(True)
-        return await self.control("start", flags, self.start_services, "Started.")
+        work = self.open_sockets if names == ["lxd.daemon"] else self.start_services
+        return await self.control("start", flags, work, "Started.")
 
     async def stop(self, _names, flags):
         for unit in self.init.units.all.values() if "--disable" in flags else ():
             unit.enable(False)
-        return await self.control("stop", flags, self.stop_services, "Stopped.")
+        waiting = "" if self.init.units.daemon.main == 0 else f'{now()} INFO Waiting for "{self.init.units.daemon.name}" to stop.\n'
+        return await self.control("stop", flags, self.stop_services, f"{waiting}Stopped.")
 
     async def restart(self, _names, flags):
         if "--reload" in flags:
@@ -171,65 +196,134 @@ class Snapd:
             if os.path.exists(unit.path):
                 os.remove(unit.path)
 
-    async def start_services(self, _change):
+    async def open_sockets(self, _change):
         write("/lab/state/stopped", "")
         for unit in self.init.units.sockets:
-            if not unit.enabled:
-                return 'cannot perform the following tasks:\n- start services of snap "lxd" (service "lxd.daemon" is disabled)'
             unit.start()
-        await self.activate()
-        return None
+
+    async def start_services(self, change):
+        """The activation's own failure is no failure of the change; that somebody stops it is."""
+        await self.open_sockets(change)
+        return None if await self.init.units.activation.run() else "cannot perform the following tasks:\n- start snap services (canceled)"
 
     async def reload_services(self, _change):
         await self.init.units.daemon.reload()
 
-    async def activate(self):
-        """The snap's lxd.activate service; its own failure is no failure of the change."""
-        pipe, theirs = os.pipe()
-        pid = self.init.processes.start("/snap/bin/lxd", ["lxd", "activateifneeded"], {1: theirs, 2: theirs})
-        os.close(theirs)
-        self.init.journal.follow(pipe, "snap.lxd.activate.service", "lxd.activate", pid)
-        await self.init.processes.ended(pid)
-
     async def refresh(self, _names, flags):
-        options = dict(flag[2:].split("=", 1) for flag in flags if "=" in flag and flag.startswith("--"))
+        options = options_of(flags)
         if "hold" in options or "--hold" in flags:
             write("/lab/state/held", "yes")
+            self.changes.end(self.changes.add("hold-snap", 'Hold general refreshes for "lxd"', ['Hold general refreshes for "lxd"']))
             return Answer(out='General refreshes of "lxd" held indefinitely\n')
         if "--unhold" in flags:
             if os.path.exists("/lab/state/held"):
                 os.remove("/lab/state/held")
+            self.changes.end(self.changes.add("unhold-snap", 'Remove refresh hold on "lxd"', ['Remove refresh hold on "lxd"']))
             return Answer(out='Removed general refresh hold of "lxd"\n')
+        if self.settings.store_is_closed():
+            return snap_fail(f'cannot refresh "lxd": {snapfiles.OFFLINE}')
         if options.get("channel"):
             write("/lab/state/tracking", options["channel"])
-        if options.get("cohort"):
-            write("/lab/state/cohort", options["cohort"])
         revision = options.get("revision") or self.head()
-        if not re.fullmatch(r"\d+", revision) or not os.path.isdir(f"{STORE}/{revision}"):
+        summary = f'Refresh "lxd" snap from "{options["cohort"]}" cohort' if options.get("cohort") else 'Refresh "lxd" snap'
+        if not snapfiles.in_store(revision):
             return fail('error: cannot refresh "lxd": no snap revision available as specified')
-        if revision == self.revision:
+        if revision == self.revision and "revision" not in options:
             return Answer(err='snap "lxd" has no updates available\n')
-        return await self.replace("refresh-snap", 'Refresh "lxd" snap', revision, flags, "refreshed")
+        return await self.replace("refresh-snap", summary, revision, options, "refreshed", cohort=options.get("cohort"))
 
     async def revert(self, _names, flags):
-        options = dict(flag[2:].split("=", 1) for flag in flags if "=" in flag)
-        others = sorted((r for r in os.listdir(SNAPS) if r not in ("current", self.revision)), key=int)
+        options = options_of(flags)
+        others = self.installed()[:-1]
         revision = options.get("revision") or (others[-1] if others else None)
         if revision is None:
             return fail("error: no revision to revert to")
-        return await self.replace("revert-snap", 'Revert "lxd" snap', revision, flags, "reverted")
+        return await self.replace("revert-snap", 'Revert "lxd" snap', revision, options, "reverted", cohort="")
 
-    async def replace(self, kind, summary, revision, flags, verb):
-        tasks = [task.format(rev=revision, channel=read("/lab/state/tracking")) for task in REFRESH]
+    async def switch(self, _names, flags):
+        options = options_of(flags)
+        parts = [f'the "{options[key]}" {key}' for key in ("channel", "cohort") if options.get(key)]
+        if not parts:
+            return snap_fail("nothing to switch; specify --channel (and/or one of --cohort/--leave-cohort)")
+        other = self.changes.in_progress()
+        if other is not None:
+            return fail(f'error: snap "lxd" has "{other["kind"]}" change in progress', 10)
+        if options.get("channel"):
+            write("/lab/state/tracking", options["channel"])
+        if options.get("cohort"):
+            set_cohort(options["cohort"])
+        summary = f'Switch "lxd" snap to {" and ".join(parts)}'
+        self.changes.end(self.changes.add("switch-snap", summary, [summary]))
+        return Answer(out=f'"lxd" switched to {" and ".join(parts)}\n\n')
+
+    def abort(self, names):
+        """Takes effect when the task under way ends."""
+        change = next((one for one in self.changes.all if [one["id"]] == names), None)
+        if change is None:
+            return fail(f'error: cannot find change with id "{" ".join(names)}"')
+        if change["status"] not in ("Doing", "Abort"):
+            return fail(f"error: cannot abort change {change['id']} with nothing pending")
+        change["status"] = "Abort"
+        self.changes.save()
+        return Answer()
+
+    async def replace(self, kind, summary, revision, options, verb, cohort=None):
+        """Another revision, or the same once more. `cohort`: the one that the snap is in afterwards; None leaves it as it is."""
+        kept = os.path.isdir(f"{SNAPS}/{revision}")
+        tasks = [(RERUN if kept and task.startswith("Download") else task).format(rev=revision, channel=read("/lab/state/tracking")) for task in REFRESH]
+        ignores = "ignore-running" in options
+        busy = None if ignores or self.changes.in_progress() else running_apps()
+        if busy:
+            return snap_fail(f"{'cannot install snap file: ' if kind == 'install-snap' else ''}{busy}")
 
         async def work(change):
+            before, cohort_before = self.revision, read("/lab/state/cohort")
             self.changes.begin(change, STOP)
             await self.stop_services(change)
+            busy = None if ignores else running_apps()
+            if busy:
+                await self.start_services(change)
+                return f'cannot perform the following tasks:\n- Make current revision for snap "lxd" unavailable ({busy})'
+            await asyncio.sleep(float(read("/lab/state/copy-seconds", "0")))
             self.changes.begin(change, LINK)
             install(revision)
+            if cohort is not None:
+                set_cohort(cohort)
             self.changes.begin(change, START)
-            return await self.start_services(change)
-        return await self.changing(kind, summary, tasks, flags, work, f"lxd {self.version(revision)} from Canonical✓ {verb}")
+            problem = await self.start_services(change)
+            if problem is None and change["status"] == "Abort":
+                problem = "cannot perform the following tasks:\n- start snap services (aborted)"
+            if problem is not None:
+                await self.stop_services(change)
+                install(before)
+                set_cohort(cohort_before)
+                await self.start_services(change)
+            else:
+                self.drop_old(before)
+            return problem
+        flags = [f"--{name}" for name in options]
+        return await self.changing(kind, summary, tasks, flags, work, f"lxd ({read('/lab/state/tracking')}) {self.version(revision)} from Canonical✓ {verb}")
+
+    def drop_old(self, before):
+        """snapd keeps two revisions on Ubuntu."""
+        others = [one for one in self.installed()[:-1] if one != before]
+        for revision in others if before != self.revision else others[:-1]:
+            snapfiles.forget(revision)
+
+
+def options_of(flags):
+    return dict((flag[2:].split("=", 1) + [""])[:2] for flag in flags if flag.startswith("--"))
+
+
+def set_cohort(key):
+    if key:
+        write("/lab/state/cohort", key)
+    elif os.path.exists("/lab/state/cohort"):
+        os.remove("/lab/state/cohort")
+
+
+def now():
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
 
 def install(revision):
@@ -239,6 +333,9 @@ def install(revision):
         os.makedirs(f"{target}/bin")
         os.link(f"{STORE}/{revision}/lxd", f"{target}/bin/lxd")
         os.symlink("/lab/commands", f"{target}/commands")
+        if os.path.isdir(f"{STORE}/{revision}/lib"):
+            os.symlink(f"{STORE}/{revision}/lib", f"{target}/lib")
+    snapfiles.keep(revision)
     os.symlink(revision, f"{SNAPS}/current.new")
     os.replace(f"{SNAPS}/current.new", f"{SNAPS}/current")
     write("/lab/state/revision", revision)

@@ -36,6 +36,37 @@ class UserDaemon(Unit):
         return self.start()
 
 
+class Activation(Unit):
+    """snap.lxd.activate.service: a client that runs once and waits for the daemon. Whoever started it hears whether it was stopped."""
+
+    def __init__(self, init, name):
+        super().__init__(init, name)
+        self.pid, self.stopped = 0, False
+
+    def unit_file_state(self):
+        return "enabled" if self.enabled else "disabled"
+
+    async def run(self):
+        pipe, theirs = os.pipe()
+        self.pid, self.stopped = self.init.processes.start("/snap/bin/lxd", ["lxd", "activateifneeded"], {1: theirs, 2: theirs}), False
+        os.close(theirs)
+        self.init.journal.follow(pipe, self.name, "lxd.activate", self.pid)
+        self.set("activating", "start")
+        await self.init.processes.ended(self.pid)
+        self.pid = 0
+        self.set("inactive", "dead")
+        return not self.stopped
+
+    def start(self):
+        return background(self.run())
+
+    def stop(self):
+        if self.pid:
+            self.stopped = True
+            os.kill(self.pid, 15)
+        return background(settled(True))
+
+
 class Socket(Unit):
     """A listening socket that starts its service on the first connection and is handed over to it."""
 
@@ -43,6 +74,9 @@ class Socket(Unit):
         super().__init__(init, name)
         self.path, self.service, self.listener = path, service, None
         service.socket = self
+
+    def unit_file_state(self):
+        return "enabled" if self.enabled else "disabled"
 
     def start(self):
         if self.listener is None:

@@ -29,7 +29,8 @@ class Unit:
             write(path, "")
 
     def unit_file_state(self):
-        return "enabled" if self.enabled else "disabled"
+        """A service with sockets has no install section: it is the sockets that are enabled or disabled."""
+        return "static"
 
     def set(self, active, sub, result=None):
         self.active, self.sub, self.result = active, sub, result or self.result

@@ -9,7 +9,7 @@ import time
 
 from answer import Answer, append, fail
 from service import Daemon
-from sockets import Socket, UserDaemon
+from sockets import Activation, Socket, UserDaemon
 
 PREFIX = "snap.lxd."
 COMMON = "/var/snap/lxd/common"
@@ -23,7 +23,8 @@ class Units:
         self.user_daemon = UserDaemon(init, f"{PREFIX}user-daemon.service", f"{COMMON}/lxd/unix.socket")
         self.socket = Socket(init, f"{PREFIX}daemon.unix.socket", f"{COMMON}/lxd/unix.socket", self.daemon)
         self.user_socket = Socket(init, f"{PREFIX}user-daemon.unix.socket", f"{COMMON}/lxd-user/unix.socket", self.user_daemon)
-        self.all = {unit.name: unit for unit in (self.daemon, self.socket, self.user_daemon, self.user_socket)}
+        self.activation = Activation(init, f"{PREFIX}activate.service")
+        self.all = {unit.name: unit for unit in (self.daemon, self.socket, self.user_daemon, self.user_socket, self.activation)}
         self.sockets = (self.socket, self.user_socket)
         self.services = (self.daemon, self.user_daemon)
 
@@ -34,7 +35,7 @@ class Units:
                 unit.start()
 
     def find(self, name):
-        return self.all.get(name if name.endswith((".service", ".socket")) else f"{name}.service")
+        return self.all.get(name if name.endswith((".service", ".socket", ".timer")) else f"{name}.service")
 
     async def command(self, argv, root):
         words, options = [], []
@@ -65,6 +66,10 @@ class Units:
             unit = self.find(name)
             if verb == "is-enabled" and unit is None:
                 return fail(f"Failed to get unit file state for {name}: No such file or directory")
+            if name in self.init.timers.running:
+                word = "active" if verb == "is-active" else "transient"
+                good, words = good or verb == "is-active", [*words, word]
+                continue
             word = "inactive" if unit is None else unit.unit_file_state() if verb == "is-enabled" else unit.active
             good = good or word in {"is-active": ("active",), "is-enabled": ("enabled", "static"), "is-failed": ("failed",)}[verb]
             words.append(word)
@@ -83,10 +88,12 @@ class Units:
         return Answer(out="\n".join(blocks))
 
     async def change(self, verb, names, options):
+        if verb == "stop":
+            names = [name for name in names if not (name.endswith(".timer") and self.init.timers.stop(name))]
         units = [(name, self.find(name)) for name in names]
         for name, unit in units:
             if unit is None:
-                return fail(f"Failed to {verb} {name}: Unit {name} not found.", 5)
+                return unknown(verb, name)
         notes = ""
         jobs = []
         for _, unit in units:
@@ -131,6 +138,17 @@ class Units:
             main_only = any(option in ("--kill-whom=main", "--kill-who=main") for option in options)
             unit.kill(parse_signal((named or ["TERM"])[0]), main_only)
         return None
+
+
+def unknown(verb, name):
+    """What would be started is looked for on the disk; what is ended has to be loaded."""
+    if verb == "stop":
+        return fail(f"Failed to stop {name}: Unit {name} not loaded.", 5)
+    if verb in ("reset-failed", "kill"):
+        return fail(f"Failed to {'reset failed state of' if verb == 'reset-failed' else verb} unit {name}: Unit {name} not loaded.")
+    if verb in ("enable", "disable"):
+        return fail(f"Failed to {verb} unit: Unit file {name} does not exist.")
+    return fail(f"Failed to {verb} {name}: Unit {name} not found.", 5)
 
 
 def parse_signal(word):

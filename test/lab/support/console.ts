@@ -39,6 +39,30 @@ export function runConsole(options: ConsoleOptions): Promise<ConsoleEnd> {
   return startConsole(options).ended;
 }
 
+/** For commands that begin with a recovery that is expected to be planned: on a busy host a refusal may say to look again first. */
+export async function runUntilPlanned(options: ConsoleOptions, tries = 5): Promise<ConsoleEnd> {
+  const end = await runConsole(options);
+  const isPlanned = end.lines.some(({ data }) => data?.kind === 'plan');
+  return isPlanned || tries === 1 ? end : runUntilPlanned(options, tries - 1);
+}
+
+/** Under way up to a line; begun again where it ended without a plan, for the same reason. */
+export async function startUntilSeen(
+  options: ConsoleOptions,
+  what: string,
+  holds: (line: Line) => boolean,
+  tries = 5,
+): Promise<{ readonly running: RunningConsole; readonly line: Line }> {
+  const running = startConsole(options);
+  try {
+    return { running, line: await running.seen(what, holds) };
+  } catch (error) {
+    const end = await running.ended;
+    if (tries === 1 || dataOf(end, 'plan').length > 0) throw error;
+    return startUntilSeen(options, what, holds, tries - 1);
+  }
+}
+
 export function startConsole({ config, data, as, commands }: ConsoleOptions): RunningConsole {
   const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', as];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'pipe'] });

@@ -4,7 +4,7 @@ import { parseDatabases } from '../../../src/lxd/parse/database.ts';
 import { mergeLogs, parseLog } from '../../../src/lxd/parse/log.ts';
 import { nodesOf } from '../../../src/lxd/parse/nodes.ts';
 import type { Parts } from '../../../src/lxd/parse/part.ts';
-import { parseSnapChanges, parseSnapList } from '../../../src/lxd/parse/snap.ts';
+import { parseSnapChanges, parseSnapList, withHolds } from '../../../src/lxd/parse/snap.ts';
 import { parseCsv, parseSqlBoxes, parseSqlJson } from '../../../src/lxd/parse/tables.ts';
 import { parseTime } from '../../../src/lxd/parse/times.ts';
 import { parseUnit } from '../../../src/lxd/parse/unit.ts';
@@ -31,9 +31,24 @@ describe('snap list', () => {
       'lxd   git-1a2b3c4     x1     -            -            disabled,broken',
       { revision: 'x1', tracking: null, disabled: true, broken: true },
     ],
+    ['lxd   -               30131  5.21/stable  canonical✓  broken', { version: '-', revision: '30131', broken: true }],
+    ['lxd   -               30131  5.21/stable  canonical**  held,broken', { broken: true, held: true }],
+    ['lxd   5.0.2-838e1b2   x2     -            -            devmode,held', { devmode: true, held: true }],
     ['lxd   6.9-ab8fad2     39999  latest/stab…  canonical✓  held', { tracking: 'latest/stab…', held: true }],
   ])('%s', (row, expected) => {
     expect(parseSnapList(parts({ snap: HEADER + row + '\n' }))).toMatchObject({ ok: true, value: expected });
+  });
+
+  test.each([
+    ['forever\n', true],
+    ['2026-12-18T12:00:00+01:00\n', true],
+    ['2026-12-18T10:59:59Z\n', false],
+    ['', false],
+  ])('a hold of all snaps is another command’s: %j', (hold, isHeld) => {
+    const listed = parseSnapList(parts({ snap: `${HEADER}lxd 5.0.2-838e1b2 502 5.0/stable canonical -\n` }));
+    if (!listed.ok || listed.value === null) throw new Error('no snap');
+    expect(withHolds(listed.value, parts({ hold }), Date.parse('2026-12-18T11:00:00Z') - 1).held).toBe(isHeld);
+    expect(withHolds(listed.value, parts({ hold }, 1), 0).held).toBe(false);
   });
 
   test('a publisher that is not UTF-8 does not hide the row', () => {
@@ -194,6 +209,9 @@ describe('tables', () => {
       false,
     );
     expect(same.nodes).toMatchObject({ source: 'disk', at: 1795418313000 });
+    // uutils print no fraction for a whole second.
+    const whole = parseDatabases(parts({ ...content, 'stat-db.bin': 'db.bin 1 1795418313\n'.repeat(2) }), 0, false);
+    expect(whole.nodes).toMatchObject({ source: 'disk', at: 1795418313000 });
     const moved = parseDatabases(
       parts({ ...content, 'stat-db.bin': 'db.bin 1 1795418313.5\ndb.bin 2 1795418314.5\n' }),
       0,
@@ -236,7 +254,10 @@ describe('log lines', () => {
     ],
     ['Failed heartbeat', 'lxd.log', null],
   ] as const)('%s', (line, source, at) => {
-    expect(parseLog(line, source, logPatterns)).toMatchObject([{ pattern: 'heartbeat_failed', at, source }]);
+    expect(parseLog(line, source, logPatterns).find(({ pattern }) => pattern === 'heartbeat_failed')).toMatchObject({
+      at,
+      source,
+    });
   });
 
   test('captures come along, lines of two sources in one order', () => {
@@ -250,7 +271,14 @@ describe('log lines', () => {
       'journal',
       logPatterns,
     );
-    expect(log[0]?.captures).toEqual(['3', '10.0.0.2:8443', 'no known leader']);
-    expect(mergeLogs(log, journal).map(({ pattern }) => pattern)).toEqual(['systemd_restart', 'dqlite_attempt']);
+    expect(log.find(({ pattern }) => pattern === 'dqlite_attempt')?.captures).toEqual([
+      '3',
+      '10.0.0.2:8443',
+      'no known leader',
+    ]);
+    expect(new Set(mergeLogs(log, journal).map(({ pattern }) => pattern))).toEqual(
+      new Set(['systemd_restart', 'dqlite_attempt', 'last_line']),
+    );
+    expect(mergeLogs(log, journal)[0]?.pattern).toBe('systemd_restart');
   });
 });

@@ -102,7 +102,7 @@ describe('a hostile or broken member', () => {
       `time="2026-11-23T04:24:${String(second).padStart(2, '0')}Z" level=warning msg="Failed heartbeat"\n`;
     const text = Array.from({ length: 3000 }, (_, at) => line(at % 60)).join('');
     const { facts: seen } = facts(new Map([['log', { code: 0, bytes: new TextEncoder().encode(text) }]]));
-    expect(seen.log).toHaveLength(12);
+    expect(seen.log.filter(({ pattern }) => pattern === 'heartbeat_failed')).toHaveLength(12);
     expect(seen.log.at(-1)?.at).toBe(Date.UTC(2026, 10, 23, 4, 24, 59));
   });
 });

@@ -13,6 +13,15 @@ describe('isSudoRefusal', () => {
     'Sorry, user ubuntu may not run sudo on m1.',
     'ubuntu is not in the sudoers file.  This incident will be reported.',
     "sudo: I'm sorry ubuntu. I'm afraid I can't do that",
+    'sudo-rs: interactive authentication is required',
+    'sudo: Account validation failure, is your account locked?',
+    'sudo: Account or password is expired, reset your password and try again',
+    'sudo-rs: PAM error: Critical error - immediate abort',
+    'sudo: A terminal is required to authenticate',
+    'sudo: The "no new privileges" flag is set, which prevents sudo from running as root.',
+    'Sorry, user ops may not run sh on m1.',
+    "env: 'sudo': No such file or directory\n",
+    "env: can't execute 'sudo': No such file or directory\n",
     'sh: 1: sudo: not found\n',
     'sh: 1: exec: sudo: not found\n',
     'bash: line 1: sudo: command not found\n',
@@ -30,6 +39,8 @@ describe('isSudoRefusal', () => {
     'sh: 1: snap: not found',
     'sudo: sh: command not found',
     'sh: 1: pseudo: not found',
+    "env: 'sudoku': No such file or directory",
+    'Error: PAM error: x',
   ])('is false for %j', (stderr) => {
     expect(isSudoRefusal(stderr)).toBe(false);
   });

@@ -58,6 +58,9 @@ function putCommands(context: RouteContext): Reply {
     return refuse(403, 20_012, 'You are not authorized to perform this action on this application');
   if (scope !== 'global' && scope !== GUILD_ID) return refuse(403, 50_001, 'Missing Access');
   const commands = list.map(asJson);
+  // serenity#2993: the Entry Point command of an Activity may not be left out.
+  if ((world.commands.get(scope) ?? []).some((one) => one['type'] === 4) && !commands.some((one) => one['type'] === 4))
+    return refuse(400, 50_240, 'You cannot remove this app’s Entry Point command in a bulk update operation');
   const bad = judge(world, route, checkCommands(commands));
   if (bad !== undefined) return bad;
   world.commands.set(
@@ -66,6 +69,21 @@ function putCommands(context: RouteContext): Reply {
   );
   world.signal.changed();
   return ok(world.commands.get(scope));
+}
+
+/** One with the same name and type is replaced: docs.discord.com/developers/interactions/application-commands#create-global-application-command */
+function putCommand({ world, ids, route, body }: RouteContext): Reply {
+  const scope = ids[1] ?? 'global';
+  if (ids[0] !== APP_ID || (scope !== 'global' && scope !== GUILD_ID)) return refuse(403, 50_001, 'Missing Access');
+  const bad = judge(world, route, checkCommands([body]));
+  if (bad !== undefined) return bad;
+  const made = register(world, scope, body);
+  const others = (world.commands.get(scope) ?? []).filter(
+    (one) => one['name'] !== made['name'] || one['type'] !== made['type'],
+  );
+  world.commands.set(scope, [...others, made]);
+  world.signal.changed();
+  return ok(made);
 }
 
 /** docs.discord.com/developers/interactions/application-commands#delete-global-application-command */
@@ -150,6 +168,8 @@ export function createAppRoutes(gatewayUrl: () => string): readonly Route[] {
     },
     { method: 'GET', path: '/guilds/:id/members/:id', run: inGuild(readMember) },
     { method: 'GET', path: '/applications/:id/commands', run: listCommands },
+    { method: 'POST', path: '/applications/:id/commands', run: putCommand },
+    { method: 'POST', path: '/applications/:id/guilds/:id/commands', run: putCommand },
     { method: 'PUT', path: '/applications/:id/commands', run: putCommands },
     { method: 'GET', path: '/applications/:id/guilds/:id/commands', run: listCommands },
     { method: 'PUT', path: '/applications/:id/guilds/:id/commands', run: putCommands },

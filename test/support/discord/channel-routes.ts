@@ -1,6 +1,7 @@
 /**
  * REST of channels, messages and threads. Sources: docs.discord.com/developers/resources/{channel,message} (routes, permissions,
- * `enforce_nonce`) and …/topics/threads (archiving). Stricter than Discord where Discord is kind: an archived thread takes no post.
+ * `enforce_nonce`) and …/topics/threads (archiving; in a locked thread nobody without MANAGE_THREADS, which the bot is not given, can
+ * create or update messages). Stricter than Discord where Discord is kind: an archived thread takes no post.
  */
 import { asId, asText } from '../chat-wire.ts';
 import type { Reply } from '../chat-wire.ts';
@@ -11,6 +12,7 @@ import {
   ARCHIVED,
   FOREIGN_MESSAGE,
   HAS_THREAD,
+  LOCKED,
   MISSING_ACCESS,
   MISSING_PERMISSIONS,
   NO_CONTENT,
@@ -18,12 +20,16 @@ import {
   UNKNOWN_MESSAGE,
   judge,
   ok,
+  refuse,
 } from './route.ts';
 import type { Route, RouteContext } from './route.ts';
 import { describeChannel, describeMessage } from './shapes.ts';
 import type { DiscordChannel, DiscordMessage } from './types.ts';
 import { BOT_ID, findMessage, may } from './world.ts';
 import type { World } from './world.ts';
+
+/** Of forums, media, stages, categories; a voice channel has a chat that we do not take for one. */
+const NOT_HERE = refuse(400, 50_024, 'Cannot execute action on this channel type');
 
 type Found<T> = { readonly found: T } | { readonly refused: Reply };
 
@@ -65,8 +71,10 @@ function createMessage(context: RouteContext): Reply {
   const opened = openChannel(world, context.ids[0]);
   if ('refused' in opened) return opened.refused;
   const channel = opened.found;
+  if (![0, 1, 5, 11].includes(channel.type)) return NOT_HERE;
   const missing = findMissing(context, channel);
   if (missing !== undefined) return missing;
+  if (channel.locked) return LOCKED;
   if (channel.archived) return ARCHIVED;
   const twin = findTwin(context, channel.id);
   if (twin !== undefined) return ok(describeMessage(world, twin));
@@ -82,6 +90,7 @@ function editMessage(context: RouteContext): Reply {
   if ('refused' in opened) return opened.refused;
   const { channel, message } = opened.found;
   if (!message.own) return FOREIGN_MESSAGE;
+  if (channel.locked) return LOCKED;
   if (channel.archived) return ARCHIVED;
   const refused = changeFromPayload(context, message);
   if (refused !== undefined) return refused;

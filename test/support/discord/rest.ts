@@ -153,6 +153,8 @@ export function createRest(world: World, options: RestOptions): Rest {
       });
     },
     fail(route, fault, times) {
+      // None any more: what was planned for it and did not come is forgotten.
+      for (const one of faults) if (times === 0 && one.route === route) one.left = 0;
       faults.push({ route, fault, left: times });
     },
     revokeToken() {

@@ -46,6 +46,7 @@ export const FOREIGN_MESSAGE = refuse(403, 50_005, 'Cannot edit a message author
 export const MISSING_ACCESS = refuse(403, 50_001, 'Missing Access');
 export const MISSING_PERMISSIONS = refuse(403, 50_013, 'Missing Permissions');
 export const ARCHIVED = refuse(400, 50_083, 'Thread is archived');
+export const LOCKED = refuse(403, 160_005, 'Thread is locked');
 export const HAS_THREAD = refuse(400, 160_004, 'A thread has already been created for this message');
 export const BAD_WEBHOOK_TOKEN = refuse(401, 50_027, 'Invalid Webhook Token');
 

@@ -24,6 +24,8 @@ export interface DiscordServerOptions {
   readonly commandName?: string;
   /** Bits of the privileged intents that are switched on in the portal. Default none: asking for one closes with 4014. */
   readonly privilegedIntents?: number;
+  /** Everything by TLS, as the real one. */
+  readonly tls?: { readonly key: string; readonly cert: string };
 }
 
 export interface DiscordServer extends Controls {
@@ -53,14 +55,17 @@ export interface DiscordServer extends Controls {
   addUser(id: string, name: string, roles?: readonly string[]): string;
   addRole(id: string, name: string): string;
   setRoles(user: string, roles: readonly string[]): void;
-  addChannel(id: string, name: string): string;
+  /** A text channel unless another type is named. */
+  addChannel(id: string, name: string, type?: DiscordChannel['type']): string;
   /** What the bot may do there from now on; its threads follow. */
   permit(channel: string, permissions: readonly Permission[]): void;
   removeChannel(channel: string): void;
+  /** A moderator locks, or unlocks, an active thread. */
+  lockThread(thread: string, locked?: boolean): void;
   archiveThread(thread: string, how?: { readonly locked: boolean }): void;
   deleteMessage(ref: MessageRef): void;
   revokeToken(): void;
-  /** The next `times` (default 1) calls of that route, such as `POST /channels/:id/messages` or `*`, go wrong. */
+  /** The next `times` (default 1, 0 for none any more) calls of that route, such as `POST /channels/:id/messages` or `*`, go wrong. */
   fail(route: string, fault: Fault, times?: number): void;
   /** Every interaction is dispatched this many times. */
   deliverTimes(copies: number): void;
@@ -119,11 +124,11 @@ function createSetup(world: World): Setup {
       found.roles = roles;
       world.dispatch('GUILD_MEMBER_UPDATE', { ...describeMember(world, user), guild_id: GUILD_ID });
     },
-    addChannel(id, name) {
+    addChannel(id, name, type = 0) {
       requireSnowflake(id);
       const permissions = new Set(ALL_PERMISSIONS);
       const rest = { parent: null, members: new Set<string>(), archived: false, locked: false, archiveMinutes: 1440 };
-      world.channels.set(id, { id, name, type: 0, permissions, ...rest });
+      world.channels.set(id, { id, name, type, permissions, ...rest });
       world.dispatch('CHANNEL_CREATE', describeChannel(world, world.channels.get(id) as DiscordChannel));
       return id;
     },
@@ -137,6 +142,7 @@ function createSetup(world: World): Setup {
     removeChannel(id) {
       change(id, () => world.channels.delete(id), 'CHANNEL_DELETE');
     },
+    lockThread: (id, locked = true) => change(id, (thread) => Object.assign(thread, { locked }), 'THREAD_UPDATE'),
     archiveThread(id, how = { locked: false }) {
       change(id, (thread) => Object.assign(thread, { archived: true, locked: how.locked }), 'THREAD_UPDATE');
     },
@@ -158,7 +164,7 @@ function listUnanswered(world: World): readonly Violation[] {
 
 export async function startDiscordServer(options: DiscordServerOptions = {}): Promise<DiscordServer> {
   const world = createWorld(options.nowMs ?? Date.now);
-  const gatewayUrl = (): string => `ws://127.0.0.1:${listener.port}`;
+  const gatewayUrl = (): string => listener.url('ws');
   const gateway = createGateway(world, {
     token: TOKEN,
     privilegedIntents: options.privilegedIntents ?? 0,
@@ -166,13 +172,13 @@ export async function startDiscordServer(options: DiscordServerOptions = {}): Pr
   });
   const routes = [...createAppRoutes(gatewayUrl), ...CHANNEL_ROUTES, ...INTERACTION_ROUTES];
   const rest = createRest(world, { token: TOKEN, routes });
-  const listener = await listenOnLoopback((request, response) => rest.handle(request, response));
+  const listener = await listenOnLoopback((request, response) => rest.handle(request, response), options.tls);
   listener.server.on('upgrade', (request, socket, head) => gateway.upgrade(request, socket, head));
   let copies = 1;
   return {
     ...createSetup(world),
     ...createControls(world, { commandName: options.commandName ?? 'lxd', copies: () => copies }),
-    apiUrl: `http://127.0.0.1:${listener.port}/api`,
+    apiUrl: `${listener.url('http')}/api`,
     token: TOKEN,
     appId: APP_ID,
     botId: BOT_ID,

@@ -124,6 +124,12 @@ export function describeMessage(world: World, message: DiscordMessage): Json {
     })),
     embeds: message.embeds.map((embed) => ({ type: 'rich', ...embed })),
     components: message.components,
+    ...(message.snapshots === undefined
+      ? {}
+      : {
+          message_reference: { type: 1, message_id: message.id, channel_id: message.channel, guild_id: GUILD_ID },
+          message_snapshots: message.snapshots,
+        }),
     pinned: false,
     type: 0,
     flags: message.flags | (thread === undefined ? 0 : FLAGS.hasThread),

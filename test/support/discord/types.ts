@@ -16,8 +16,8 @@ export interface DiscordRole {
 export interface DiscordChannel {
   readonly id: string;
   readonly name: string;
-  /** 0: a text channel; 11: a public thread; 1: direct messages. */
-  readonly type: 0 | 1 | 11;
+  /** 0: a text channel; 5: of announcements; 11: a public thread; 1: direct messages; others take no messages. */
+  readonly type: 0 | 1 | 2 | 4 | 5 | 11 | 13 | 15 | 16;
   readonly parent: string | null;
   readonly permissions: Set<Permission>;
   readonly members: Set<string>;
@@ -43,6 +43,8 @@ export interface DiscordMessage {
   content: string;
   embeds: readonly Json[];
   components: readonly Json[];
+  /** What was forwarded, as `message_snapshots` has it. */
+  snapshots?: readonly Json[];
   flags: number;
   files: readonly DiscordFile[];
   /** Id of the thread that hangs on it; the same as its own id. */

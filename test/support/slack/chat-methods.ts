@@ -38,9 +38,19 @@ function listBlocks(args: Json): readonly Json[] {
 function findThreadError(world: World, channel: string, thread: string): string | undefined {
   if (thread === '') return undefined;
   const root = findMessage(world, channel, thread);
-  if (root === undefined || root.deleted) return 'thread_not_found';
+  if (root === undefined) return 'thread_not_found';
   if (root.thread !== null) return 'invalid_thread_ts';
-  return undefined;
+  return root.locked === true ? 'restricted_action_thread_locked' : undefined;
+}
+
+/** Under a deleted message Slack posts in the channel and says `ok` (slack-go/slack#1571): the answer lacks `thread_ts`. */
+function threadThatIs(world: World, channel: string, thread: string): string | null {
+  return thread === '' || findMessage(world, channel, thread)?.deleted === true ? null : thread;
+}
+
+/** "Ephemeral messages in threads are only shown if there is already an active thread." */
+function isActiveThread(world: World, channel: string, thread: string): boolean {
+  return world.messages.some((one) => one.channel === channel && one.thread === thread && one.ephemeralTo === null);
 }
 
 /** A user's id opens the direct messages with that user, as docs.slack.dev/reference/methods/chat.postMessage says of DMs. */
@@ -48,6 +58,10 @@ function resolveChannel(world: World, target: string): string {
   return world.users.has(target) ? openDirect(world, target).id : target;
 }
 
+/**
+ * `client_msg_id` is no documented argument: that a known one returns the message that stands there is concluded from the errors
+ * `duplicate_message_not_found` and `duplicate_channel_not_found`.
+ */
 function postMessage(context: MethodContext): Json {
   const { world, args } = context;
   const channel = resolveChannel(world, asText(args['channel']));
@@ -56,6 +70,10 @@ function postMessage(context: MethodContext): Json {
   if (refused !== undefined) return refuse(refused);
   const bad = judgeMessage(context);
   if (bad !== undefined) return bad;
+  const clientId = asText(args['client_msg_id']);
+  const known = clientId === '' ? undefined : world.messages.find((one) => one.clientId === clientId);
+  if (known?.deleted === true) return refuse('duplicate_message_not_found');
+  if (known !== undefined) return { ok: true, channel, ts: known.ts, message: describeMessage(known) };
   const late = context.rate('post', channel);
   if (late !== undefined) return late;
   const message = addMessage(world, {
@@ -63,7 +81,9 @@ function postMessage(context: MethodContext): Json {
     user: BOT.user,
     text: asText(args['text']),
     blocks: listBlocks(args),
-    thread: thread === '' ? null : thread,
+    thread: threadThatIs(world, channel, thread),
+    metadata: asJson(args['metadata']),
+    ...(clientId === '' ? {} : { clientId }),
   });
   return { ok: true, channel, ts: message.ts, message: describeMessage(message) };
 }
@@ -78,13 +98,15 @@ function postEphemeral(context: MethodContext): Json {
   const bad = judgeMessage(context);
   if (bad !== undefined) return bad;
   const thread = asText(args['thread_ts']);
+  const isSeen = thread === '' || isActiveThread(world, channel, thread);
+  if (!isSeen) world.violate('unseen', context.method, `nobody sees it: there is no thread ${thread}`);
   const message = addMessage(world, {
     channel,
     user: BOT.user,
     text: asText(args['text']),
     blocks: listBlocks(args),
     thread: thread === '' ? null : thread,
-    ephemeralTo: user,
+    ephemeralTo: isSeen ? user : 'nobody',
   });
   return { ok: true, message_ts: message.ts };
 }
@@ -97,7 +119,8 @@ function update(context: MethodContext): Json {
   if (message === undefined || message.deleted || message.ephemeralTo !== null) return refuse('message_not_found');
   if (!message.own) return refuse('cant_update_message');
   const refused = findChannelError(world, channel);
-  if (refused !== undefined) return refuse(refused);
+  // chat.update has a word of its own for archived channels.
+  if (refused !== undefined) return refuse(refused === 'is_archived' ? 'is_inactive' : refused);
   const bad = judgeMessage(context);
   if (bad !== undefined) return bad;
   // "text without blocks removes the blocks": Slack does it, we take it for a mistake.

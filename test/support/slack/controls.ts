@@ -8,6 +8,7 @@ import { checkMessage } from './check-message.ts';
 import {
   appHomeOpened,
   appMention,
+  appUninstalled,
   blockActions,
   findButton,
   homeActions,
@@ -45,6 +46,8 @@ export interface Controls {
   submitView(user: string, values: Readonly<Record<string, string>>): Delivery;
   shortcut(user: string, message: MessageRef, callbackId: string): Delivery;
   openHome(user: string): Delivery;
+  /** An admin takes the app out of the workspace; its token goes with it. */
+  uninstall(): Delivery;
   /** A message of a person; no event goes out (the bot has no history scope). */
   say(user: string, channel: string, text: string, thread?: string): MessageRef;
 }
@@ -189,6 +192,7 @@ export function createControls(world: World, options: ControlOptions): Controls 
       asked(user);
       return options.deliver('events_api', appHomeOpened(world, user, `D${user}`));
     },
+    uninstall: () => options.deliver('events_api', appUninstalled(world)),
     say,
   };
 }

@@ -17,9 +17,13 @@ function responseUrl(world: World, origin: string, at: { channel: string; user: 
   return `${origin}/response/${world.newResponseUrl(at)}`;
 }
 
+function teamOf(world: World, id: string): string {
+  return world.users.get(id)?.team ?? TEAM.id;
+}
+
 function describePerson(world: World, id: string): Json {
   const name = world.users.get(id)?.name ?? id;
-  return { id, username: name, name, team_id: TEAM.id };
+  return { id, username: name, name, team_id: teamOf(world, id) };
 }
 
 function describePlace(world: World, id: string): Json {
@@ -36,7 +40,7 @@ export function slashCommand(ask: Ask, channel: string, command: string, text: s
   const { world, origin, user } = ask;
   return {
     token: TOKEN,
-    team_id: TEAM.id,
+    team_id: teamOf(world, user),
     team_domain: TEAM.domain,
     channel_id: channel,
     channel_name: world.channels.get(channel)?.name ?? 'directmessage',
@@ -186,7 +190,8 @@ export function appMention(world: World, message: SlackMessage): Json {
     user: message.user,
     text: message.text,
     ts: message.ts,
-    team: TEAM.id,
+    team: teamOf(world, message.user),
+    user_team: teamOf(world, message.user),
     channel: message.channel,
     event_ts: message.ts,
     ...(message.thread === null ? {} : { thread_ts: message.thread, parent_user_id: BOT.user }),
@@ -203,4 +208,8 @@ export function appHomeOpened(world: World, user: string, channel: string): Json
     event_ts: world.nextTs(),
     ...(view === undefined ? {} : { view: describeView(view) }),
   });
+}
+
+export function appUninstalled(world: World): Json {
+  return eventCallback(world, { type: 'app_uninstalled', event_ts: world.nextTs() });
 }

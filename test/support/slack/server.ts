@@ -34,6 +34,8 @@ export interface SlackServerOptions {
   readonly commandName?: string;
   /** `record` (default) notes posts and edits over the rate as violations; `enforce` also answers 429. */
   readonly rates?: 'record' | 'enforce';
+  /** Everything by TLS, as the real one. */
+  readonly tls?: { readonly key: string; readonly cert: string };
 }
 
 export interface SlackServer extends Controls {
@@ -45,20 +47,25 @@ export interface SlackServer extends Controls {
   readonly botUser: string;
   /** Messages, channels, views, files, calls and all that is recorded. */
   readonly world: World;
-  readonly sockets: Pick<SocketMode, 'connected' | 'count' | 'total' | 'drop' | 'recycle'>;
+  readonly sockets: Pick<SocketMode, 'connected' | 'count' | 'total' | 'drop' | 'recycle' | 'refuse'>;
   /** What was recorded, and deliveries that have no acknowledgement 3 s after they were sent. */
   readonly violations: readonly Violation[];
-  addUser(id: string, name: string): string;
+  /** `team`: of another workspace, through Slack Connect. */
+  addUser(id: string, name: string, team?: string): string;
   /** The bot is a member unless `bot` is false. */
   addChannel(id: string, name: string, members: readonly string[], at?: { readonly bot: boolean }): string;
   addGroup(id: string, handle: string, users: readonly string[]): string;
   archive(channel: string): void;
   removeBot(channel: string): void;
+  /** `/invite @lockstep` */
+  invite(channel: string): void;
   deleteMessage(ref: MessageRef): void;
+  /** An admin locks, or unlocks, the thread of that message. */
+  lockThread(ref: MessageRef, locked?: boolean): void;
   revokeToken(): void;
   /** Where deliveries go from now on. */
   use(transport: Transport): void;
-  /** The next `times` (default 1) calls of that method go wrong; also `upload`, `response_url` and `*`. */
+  /** The next `times` (default 1, 0 for none any more) calls of that method go wrong; also `upload`, `response_url` and `*`. */
   fail(method: string, fault: Fault, times?: number): void;
   /** Every delivery goes out this many times, to whatever sockets there are. */
   deliverTimes(copies: number): void;
@@ -91,13 +98,22 @@ function listMessages(
 
 type Setup = Pick<
   SlackServer,
-  'addUser' | 'addChannel' | 'addGroup' | 'archive' | 'removeBot' | 'deleteMessage' | 'allowMentions' | 'forbidLinks'
+  | 'addUser'
+  | 'addChannel'
+  | 'addGroup'
+  | 'archive'
+  | 'removeBot'
+  | 'invite'
+  | 'deleteMessage'
+  | 'lockThread'
+  | 'allowMentions'
+  | 'forbidLinks'
 >;
 
 function createSetup(world: World): Setup {
   return {
-    addUser(id, name) {
-      world.users.set(id, { id, name });
+    addUser(id, name, team) {
+      world.users.set(id, team === undefined ? { id, name } : { id, name, team });
       return id;
     },
     addChannel(id, name, members, at = { bot: true }) {
@@ -114,9 +130,14 @@ function createSetup(world: World): Setup {
       if (found !== undefined) found.archived = true;
     },
     removeBot: (channel) => void world.channels.get(channel)?.members.delete(BOT.user),
+    invite: (channel) => void world.channels.get(channel)?.members.add(BOT.user),
     deleteMessage(ref) {
       const message = findMessage(world, ref.channel, ref.ts);
       if (message !== undefined) message.deleted = true;
+    },
+    lockThread(ref, locked = true) {
+      const message = findMessage(world, ref.channel, ref.ts);
+      if (message !== undefined) message.locked = locked;
     },
     allowMentions: (...constructs) => void world.allowedMentions.push(...constructs),
     forbidLinks: (...constructs) => void world.forbiddenLinks.push(...constructs),
@@ -132,14 +153,14 @@ export async function startSlackServer(options: SlackServerOptions = {}): Promis
   const signing = { secret: TOKENS.signingSecret, skewSeconds: 0 };
   let http: HttpDelivery | undefined;
   let copies = 1;
-  const origin = (): string => `http://127.0.0.1:${listener.port}`;
+  const origin = (): string => listener.url('http');
   const api = createWebApi(world, {
     ...TOKENS,
     rates: options.rates ?? 'record',
     origin,
-    newSocketUrl: () => `ws://127.0.0.1:${listener.port}/link/?ticket=${socketMode.newTicket()}`,
+    newSocketUrl: () => `${listener.url('ws')}/link/?ticket=${socketMode.newTicket()}`,
   });
-  const listener = await listenOnLoopback((request, response) => api.handle(request, response));
+  const listener = await listenOnLoopback((request, response) => api.handle(request, response), options.tls);
   listener.server.on('upgrade', (request, socket, head) => socketMode.upgrade(request, socket, head));
   const use = (transport: Transport): void => {
     http = transport.kind === 'http' ? createHttpDelivery(world, transport.url, () => signing) : undefined;

@@ -31,8 +31,10 @@ export interface SocketMode {
   total(): number;
   /** Cuts every open socket without a close frame. */
   drop(): void;
-  /** Sends a disconnect frame to every socket; a well-behaved client closes and comes back. */
+  /** Sends a disconnect frame to every socket; a well-behaved client comes back and closes. */
   recycle(reason: 'warning' | 'refresh_requested' | 'link_disabled'): void;
+  /** Each socket from now on is told so right after its hello; null: none is. */
+  refuse(reason: 'link_disabled' | 'too_many_websockets' | null): void;
   /** Deliveries without an acknowledgement after 3 s of the server's clock. */
   listOverdue(): readonly Delivery['id'][];
   close(): Promise<void>;
@@ -50,6 +52,7 @@ export function createSocketMode(world: World): SocketMode {
   const { signal } = world;
   let opened = 0;
   let turn = 0;
+  let refusal: string | null = null;
 
   function forget(socket: WebSocket): void {
     const at = sockets.indexOf(socket);
@@ -100,6 +103,7 @@ export function createSocketMode(world: World): SocketMode {
         connection_info: { app_id: APP_ID },
       }),
     );
+    if (refusal !== null) socket.send(JSON.stringify({ type: 'disconnect', reason: refusal, debug_info: debugInfo() }));
     signal.changed();
   }
 
@@ -116,7 +120,14 @@ export function createSocketMode(world: World): SocketMode {
         socket.end('HTTP/1.1 401 Unauthorized\r\nConnection: close\r\n\r\n');
         return;
       }
-      server.handleUpgrade(request, socket, head, welcome);
+      server.handleUpgrade(request, socket, head, (open) => {
+        // Slack answers the closing and leaves the connection to the client.
+        socket.end = () => {
+          forget(open);
+          return socket;
+        };
+        welcome(open);
+      });
     },
     deliver(kind, payload, copies) {
       const id = world.nextId('envelope-');
@@ -151,12 +162,15 @@ export function createSocketMode(world: World): SocketMode {
       for (const socket of sockets)
         socket.send(JSON.stringify({ type: 'disconnect', reason, debug_info: debugInfo() }));
     },
+    refuse(reason) {
+      refusal = reason;
+    },
     listOverdue() {
       const late = [...waiting.values()].filter((one) => world.nowMs() - one.delivery.sentAtMs > LIMITS.ackMs);
       return late.map((one) => `${one.delivery.kind} ${one.delivery.id}`);
     },
     close() {
-      for (const socket of sockets) socket.terminate();
+      for (const socket of server.clients) socket.terminate();
       return new Promise((resolve) => {
         server.close(() => resolve());
       });

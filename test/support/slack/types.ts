@@ -4,6 +4,8 @@ import type { Json } from '../chat-wire.ts';
 export interface SlackUser {
   readonly id: string;
   readonly name: string;
+  /** Another workspace's, in a channel that Slack Connect shares; the app's own when left out. */
+  readonly team?: string;
 }
 
 export interface SlackChannel {
@@ -37,6 +39,11 @@ export interface SlackMessage {
   readonly versions: { readonly text: string; readonly blocks: readonly Json[] }[];
   readonly files: SlackFile[];
   deleted: boolean;
+  readonly metadata?: Json;
+  /** `client_msg_id`, where the client gave one. */
+  readonly clientId?: string;
+  /** An admin locked its thread. */
+  locked?: boolean;
 }
 
 export interface SlackFile {
@@ -59,7 +66,7 @@ export interface SlackView {
 }
 
 export interface Violation {
-  /** `text`, `blocks`, `mrkdwn`, `view`, `rate`, `ack`, `method`, `file`, `response_url`. */
+  /** `text`, `blocks`, `mrkdwn`, `view`, `rate`, `ack`, `method`, `file`, `response_url`, `unseen`. */
   readonly kind: string;
   /** Method or delivery that it was found in. */
   readonly where: string;

@@ -201,6 +201,8 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
       sendReply(response, { status: 404, body: 'not found' });
     },
     fail(method, fault, times) {
+      // None any more: what was planned for it and did not come is forgotten.
+      for (const one of faults) if (times === 0 && one.method === method) one.left = 0;
       faults.push({ method, fault, left: times });
     },
     revokeToken() {

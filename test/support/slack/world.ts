@@ -130,6 +130,8 @@ export interface NewMessage {
   readonly blocks?: readonly Json[];
   readonly thread?: string | null;
   readonly ephemeralTo?: string | null;
+  readonly metadata?: Json;
+  readonly clientId?: string;
 }
 
 /** Slack gives every block an id that has none (docs.slack.dev/reference/block-kit/blocks). */
@@ -151,6 +153,8 @@ export function addMessage(world: World, from: NewMessage): SlackMessage {
     versions: [{ text: from.text, blocks }],
     files: [],
     deleted: false,
+    ...(from.metadata === undefined ? {} : { metadata: from.metadata }),
+    ...(from.clientId === undefined ? {} : { clientId: from.clientId }),
   };
   world.messages.push(message);
   world.signal.changed();
@@ -176,6 +180,7 @@ export function describeMessage(message: SlackMessage): Json {
       ? { bot_id: BOT.bot, app_id: APP_ID, bot_profile: { id: BOT.bot, app_id: APP_ID, name: BOT.name } }
       : {}),
     ...(message.blocks.length > 0 ? { blocks: message.blocks } : {}),
+    ...(message.metadata === undefined ? {} : { metadata: message.metadata }),
     ...(message.thread === null ? {} : { thread_ts: message.thread, parent_user_id: BOT.user }),
     ...(message.versions.length > 1 ? { edited: { user: message.user, ts: message.ts } } : {}),
   };

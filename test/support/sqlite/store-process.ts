@@ -8,12 +8,14 @@
  *   tear    begins a change of several rows and is killed inside the transaction, before the commit
  * With `ordinary-user` as the last argument, root becomes one before it opens anything.
  */
-import Database from 'better-sqlite3';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openConnection } from '../../../src/adapters/sqlite/connection.ts';
 import { dataFiles } from '../../../src/adapters/sqlite/data-files.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { draft } from '../../../src/adapters/sqlite/runs.ts';
-import { requireClusterName, requireRunId } from '../../../src/domain/ids.ts';
+import { requireClusterName, requireRunId } from '../../../src/domain/base/ids.ts';
 import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../../contract/store-fixtures.ts';
 
 const [word = '', dataDir = '', lockWait = '0', user] = process.argv.slice(2);
@@ -24,7 +26,7 @@ const ORDINARY_USER = 65_534;
 /** Root passes every permission check. Only once all code is loaded: it may stand where an ordinary user can't read it. */
 function becomeOrdinary(): void {
   if (process.getuid?.() !== 0) return;
-  new Database(':memory:').close();
+  openDatabase(':memory:').close();
   process.setgroups?.([]);
   process.setgid?.(ORDINARY_USER);
   process.setuid?.(ORDINARY_USER);
@@ -48,6 +50,11 @@ function open(): SqliteStore | null {
   }
   say({ kind: 'refused', problem: opened.error });
   return null;
+}
+
+function collectGarbage(): void {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
 }
 
 async function race(store: SqliteStore): Promise<never> {
@@ -99,8 +106,14 @@ if (word === 'tear') {
 } else {
   const store = open();
   if (store === null) process.exitCode = 2;
-  else if (word === 'hold') setInterval(() => {}, 60_000);
-  else if (word === 'race') await race(store);
+  else if (word === 'hold') {
+    setInterval(() => {}, 60_000);
+    // In a turn of its own, when nothing of this function refers to the store any more.
+    setTimeout(() => {
+      collectGarbage();
+      say({ kind: 'collected' });
+    }, 0);
+  } else if (word === 'race') await race(store);
   else if (word === 'runs') await takeRuns(store);
   else {
     await store.appendTimeline([anEntry('touched')], T0);

@@ -4,7 +4,14 @@
  */
 import { spawn } from 'node:child_process';
 import { type Server as NetServer, type Socket, createServer, connect as netConnect } from 'node:net';
-import ssh2, { type Connection, type ServerChannel, type ServerConfig, type Session } from 'ssh2';
+import ssh2, {
+  type AuthenticationType,
+  type Connection,
+  type ServerChannel,
+  type ServerConfig,
+  type Session,
+} from 'ssh2';
+import { BEGIN_LINE } from '../../../src/lxd/envelope.ts';
 import { type TestKey, generateTestKey } from './keys.ts';
 import { closeServer, listenOnLoopback } from './listen.ts';
 
@@ -14,6 +21,9 @@ export interface ScriptedExec {
   /** Counts from 0 over the life of the server. */
   readonly index: number;
   readonly channel: ServerChannel;
+  /** What a login shell says before the text begins. */
+  greet(data: string): void;
+  /** What the text says. */
   stdout(data: string | Uint8Array): void;
   stderr(data: string | Uint8Array): void;
   /** Exit status, end of output, close. */
@@ -55,6 +65,8 @@ export interface SshServerOptions {
   readonly allowForwarding?: boolean;
   /** Called with each TCP connection before the SSH server sees it; `false` keeps it from the SSH server. */
   readonly onSocket?: (socket: Socket) => boolean;
+  /** After a right key it wants this, too, such as `keyboard-interactive`. */
+  readonly secondFactor?: AuthenticationType;
   /** Called when a client wants to log in; the server answers after it resolved. */
   readonly beforeLogin?: () => Promise<void>;
   readonly serverConfig?: Partial<ServerConfig>;
@@ -185,7 +197,9 @@ function serve(connection: Connection, socket: Socket, state: State): void {
       const allowed =
         context.method === 'publickey' &&
         state.options.authorizedKeys.some((key) => key.publicBlob.equals(context.key.data));
-      if (allowed) context.accept();
+      const { secondFactor } = state.options;
+      if (allowed && secondFactor !== undefined) context.reject([secondFactor], true);
+      else if (allowed) context.accept();
       else context.reject(['publickey']);
     };
     if (state.options.beforeLogin === undefined) answer();
@@ -255,12 +269,21 @@ function scripted(
   index: number,
   connection: ServerSideConnection,
 ): ScriptedExec {
+  let begun = false;
+  const begin = (): void => {
+    if (!begun) channel.write(BEGIN_LINE);
+    begun = true;
+  };
   return {
     command,
     index,
     channel,
     connection,
-    stdout: (data) => void channel.write(data),
+    greet: (data) => void channel.write(data),
+    stdout: (data) => {
+      begin();
+      channel.write(data);
+    },
     stderr: (data) => void channel.stderr.write(data),
     sendExitStatus: (code) => channel.exit(code),
     exit: (code) => {

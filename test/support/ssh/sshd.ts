@@ -25,6 +25,8 @@ export interface SshdOptions {
   readonly hostKeys?: readonly TestKey[];
   /** Further lines of sshd_config. */
   readonly config?: readonly string[];
+  /** Put before the command that starts it, such as a namespace of its own. */
+  readonly within?: readonly string[];
 }
 
 const CANDIDATES = ['/usr/sbin/sshd', '/usr/local/sbin/sshd', '/usr/bin/sshd'];
@@ -48,7 +50,9 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
   const config = writeConfig(directory, port, hostKeys, options);
   // As root sshd wants its privilege separation directory, which a package's service makes at start.
   if (process.getuid?.() === 0 && !existsSync('/run/sshd')) mkdirSync('/run/sshd', { mode: 0o755 });
-  const child = spawn(binary, ['-D', '-e', '-f', config], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn('/usr/bin/env', [...(options.within ?? []), binary, '-D', '-e', '-f', config], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   await listening(child);
   return {
     host: '127.0.0.1',

@@ -3,10 +3,10 @@ import { COMMANDS } from '../../../../commands/index.ts';
 import { createDiscordChat, type DiscordOptions } from '../../../../src/adapters/discord/index.ts';
 import { createClock } from '../../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../../src/adapters/system/timers.ts';
-import type { Inbound } from '../../../../src/app/inbound.ts';
-import type { ChatAdapter, CommandShape, Surface } from '../../../../src/app/surface.ts';
+import type { Inbound } from '../../../../src/app/door/inbound.ts';
+import type { ChatAdapter, CommandShape, Surface } from '../../../../src/app/door/surface.ts';
 import { message } from '../../../../src/chat/build.ts';
-import { startDiscordServer, type DiscordServer } from '../../../support/discord/server.ts';
+import { startDiscordServer, type DiscordServer, type DiscordServerOptions } from '../../../support/discord/server.ts';
 import { createListeningLog, type Told } from './stand-ins.ts';
 
 export const ADA = '850000000000000001';
@@ -29,6 +29,7 @@ export interface LiveOptions {
   readonly commands?: readonly CommandShape[];
   readonly discord?: Partial<DiscordOptions>;
   readonly start?: boolean;
+  readonly server?: DiscordServerOptions;
 }
 
 const open: (() => Promise<void>)[] = [];
@@ -38,7 +39,7 @@ export async function closeAll(): Promise<void> {
 }
 
 export async function startLive(options: LiveOptions = {}): Promise<Live> {
-  const server = await startDiscordServer();
+  const server = await startDiscordServer(options.server);
   open.push(() => server.close());
   server.addUser(ADA, 'ada', [APPROVERS]);
   server.addUser(BEN, 'ben');

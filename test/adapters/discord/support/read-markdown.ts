@@ -39,6 +39,6 @@ export function findActing(bare: string): readonly string[] {
   look('style', /[*_~`|]/);
   look('heading, quote or list', /^[^\S\n]*(?:#{1,3}\s|>|[-+]\s|\d+\.\s)/m);
   // oxlint-disable-next-line no-control-regex -- control characters are what it looks for
-  look('invisible', /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u200b-\u200f\u202a-\u202e\u2066-\u2069\ufeff]/);
+  look('invisible', /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u200b\u202a-\u202e\u2066-\u2069\ufeff]/);
   return found;
 }

@@ -54,16 +54,17 @@ export function createFakeApi(answers: Partial<Record<Method, unknown[]>> = {}):
     const value = queue !== undefined && queue.length > 0 ? queue.shift() : simple();
     return value instanceof Error ? Promise.reject(value) : Promise.resolve(value as never);
   };
-  const message = (channel: unknown): unknown => {
+  const message = (channel: unknown, body: unknown = { content: 'what the root said', embeds: [] }): unknown => {
     next += 1;
-    return { id: String(next), channel_id: channel, content: 'what the root said' };
+    return { ...(body as object), id: String(next), channel_id: channel };
   };
   const api: Api = {
-    createMessage: (...args) => answer('createMessage', args, () => message(args[0])),
-    editMessage: (...args) => answer('editMessage', args, () => message(args[0])),
+    createMessage: (...args) => answer('createMessage', args, () => message(args[0], args[1])),
+    editMessage: (...args) => answer('editMessage', args, () => message(args[0], args[2])),
     getMessage: (...args) => answer('getMessage', args, () => message(args[0])),
     startThread: (...args) => answer('startThread', args, () => undefined),
     unarchive: (...args) => answer('unarchive', args, () => undefined),
+    openDirect: (...args) => answer('openDirect', args, () => ({ id: `dm-${args[0]}`, type: 1 })),
     getChannel: (...args) => answer('getChannel', args, () => ({ id: args[0], type: 0, guild_id: '900' })),
     me: () => answer('me', [], () => ({ id: '1', username: 'lockstep' })),
     application: () => answer('application', [], () => ({ id: '1' })),
@@ -72,7 +73,7 @@ export function createFakeApi(answers: Partial<Record<Method, unknown[]>> = {}):
     roles: (...args) => answer('roles', args, () => []),
     commands: (...args) => answer('commands', args, () => []),
     deleteCommand: (...args) => answer('deleteCommand', args, () => undefined),
-    putCommands: (...args) => answer('putCommands', args, () => undefined),
+    putCommand: (...args) => answer('putCommand', args, () => undefined),
     close: () => undefined,
   };
   return { api, asked };

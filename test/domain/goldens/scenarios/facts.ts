@@ -1,24 +1,10 @@
 /** Facts that several scenarios change a healthy member by. */
-import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/observation.ts';
+import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/facts/observation.ts';
 import { logLine, NOW, observationOf, three } from '../../../support/observation.ts';
 import type { DaemonState, ObservationSpec } from '../../../support/observation-spec.ts';
 import type { Scenario } from '../../../support/golden.ts';
 
-export const CLEAN = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false } as const;
 export const SILENT = { heartbeatMs: NOW - 3_600_000 } as const;
-
-/** An LXD that is not there. */
-export const NO_LXD = {
-  snap: null,
-  unit: null,
-  process: null,
-  ready: 'not-asked',
-  api: null,
-  binaries: [],
-  nodes: null,
-  clustered: null,
-  clusterAddress: null,
-} as const satisfies Partial<MemberFacts>;
 
 export function snapOf(version: string, revision: string, rest: Partial<SnapFacts> = {}): SnapFacts {
   const tracking = `${version.split('.', 2).join('.').split('-')[0] ?? ''}/stable`;

@@ -1,7 +1,8 @@
 /** What else stands out on members: clocks, disks, snapd, left-overs, markers, and gaps of the probe. */
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, THEIR_MARKER, three, UNREACHABLE } from '../../../support/observation.ts';
-import { CLEAN, instances, of, onM2, snapOf } from './facts.ts';
+import { instances, of, onM2, snapOf } from './facts.ts';
+import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
 
 function change(status: string, summary = 'Refresh "lxd" snap from "5.0/stable" channel', spawn: string | null = null) {
   return { id: '42', status, summary, spawn };
@@ -33,8 +34,8 @@ export const HOST: readonly Scenario[] = [
     'LXD complains of the time',
     onM2({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] }),
   ),
-  of('disk-low', 'No room for a back-up', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } })),
-  of('disk-enough', 'Just room for a back-up', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 150_000_000 } })),
+  of('disk-low', 'No room for a backup', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } })),
+  of('disk-enough', 'Just room for a backup', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 150_000_000 } })),
   of('disk-full', 'LXD itself would stop', onM2({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } })),
   of('disk-low-two', 'No room on two members', {
     members: three(
@@ -87,22 +88,25 @@ export const HOST: readonly Scenario[] = [
   of(
     'patch-left',
     'A patch file of somebody',
-    onM2({ leftovers: { ...CLEAN, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } }),
+    onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } }),
   ),
   of(
     'patch-left-ours',
     'A patch file of a run of ours',
     onM2({
-      leftovers: { ...CLEAN, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' },
+      leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' },
     }),
   ),
-  of('patch-left-empty', 'An empty patch file', onM2({ leftovers: { ...CLEAN, patchGlobal: '' } })),
-  of('patch-left-local', 'A patch of the local database', onM2({ leftovers: { ...CLEAN, patchLocal: true } })),
+  of('patch-left-empty', 'An empty patch file', onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } })),
+  of('patch-left-local', 'A patch of the local database', onM2({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } })),
   of('patch-left-both', 'Patches of both databases on two members', {
-    members: three({ facts: { leftovers: { ...CLEAN, patchGlobal: 'x', patchLocal: true } } }, { m1: { facts: {} } }),
+    members: three(
+      { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x', patchLocal: true } } },
+      { m1: { facts: {} } },
+    ),
   }),
-  of('recovery-tarball', 'A recovery waits', onM2({ leftovers: { ...CLEAN, recoveryTarball: true } })),
-  of('lxd-debug', 'A binary that replaces the snap’s', onM2({ leftovers: { ...CLEAN, lxdDebug: true } })),
+  of('recovery-tarball', 'A recovery waits', onM2({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } })),
+  of('lxd-debug', 'A binary that replaces the snap’s', onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })),
   of('leftovers-unread', 'Left-overs could not be looked for', onM2({ leftovers: null })),
   of(
     'table-from-disk',

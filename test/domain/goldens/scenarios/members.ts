@@ -1,8 +1,9 @@
 /** Members that are out of reach, down, or not what the configuration says. */
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../../support/observation.ts';
-import type { Reach } from '../../../../src/domain/observation.ts';
-import { CLEAN, fatal, instances, NO_LXD, of, onM2, SILENT } from './facts.ts';
+import type { Reach } from '../../../../src/domain/facts/observation.ts';
+import { fatal, instances, of, onM2, SILENT } from './facts.ts';
+import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
 
 const REACHES: readonly (readonly [string, Reach])[] = [
   ['unreachable', UNREACHABLE],
@@ -108,7 +109,7 @@ export const MEMBERS: readonly Scenario[] = [
           ),
           logLine('daemon_start_failed', 'fatal', 'Failed to start the daemon'),
         ],
-        leftovers: { ...CLEAN, patchGlobal: 'FOO;' },
+        leftovers: { ...NO_LEFTOVERS, patchGlobal: 'FOO;' },
       },
       'crash-looping',
     ),

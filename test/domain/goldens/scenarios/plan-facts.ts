@@ -1,7 +1,8 @@
 /** What is asked for in scenarios of plans, and what members show there. */
-import { requireMemberName, requireRunId } from '../../../../src/domain/ids.ts';
-import type { MemberFacts } from '../../../../src/domain/observation.ts';
-import { CLEAN, snapOf } from './facts.ts';
+import { requireMemberName, requireRunId } from '../../../../src/domain/base/ids.ts';
+import type { MemberFacts } from '../../../../src/domain/facts/observation.ts';
+import { snapOf } from './facts.ts';
+import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
 
 export const PATCH = { strategy: 'patch-in-place' } as const;
 export const STOP = { strategy: 'stop-patch-start' } as const;
@@ -51,5 +52,5 @@ const GIVEN_UP = {
 };
 export const UNDO_GIVEN_UP = { ...UNDO, undo: { ...UNDO.undo, givenUp: GIVEN_UP } };
 export const OURS: Partial<MemberFacts> = {
-  leftovers: { ...CLEAN, patchGlobal: '-- lockstep rfirst1\nUPDATE nodes SET api_extensions=387;\n' },
+  leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rfirst1\nUPDATE nodes SET api_extensions=387;\n' },
 };

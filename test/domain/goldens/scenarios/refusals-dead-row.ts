@@ -1,9 +1,10 @@
 /** Situations in which a member may not be given up. */
-import type { ClusterObservation, MemberFacts, Reach } from '../../../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts, Reach } from '../../../../src/domain/facts/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../../support/observation.ts';
 import { deadRow, downgradedAll } from '../../../support/planning.ts';
-import { CLEAN, SILENT } from './facts.ts';
+import { SILENT } from './facts.ts';
+import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
 
 const BREAK = { strategy: 'unblock-dead-row' } as const;
 
@@ -77,8 +78,12 @@ export const DEAD_ROW_REFUSALS: readonly Scenario[] = [
   ),
   dead('spare', 'it is no voter', deadRow({ m1: { facts: voters(1, 2) }, m2: { facts: voters(1, 2) } })),
   dead('bump', 'a count that is bumped', deadRow({ m2: { facts: { extensionBump: 2 } } })),
-  dead('patch', 'somebody left a file', deadRow({ m2: { facts: { leftovers: { ...CLEAN, patchGlobal: 'x' } } } })),
+  dead(
+    'patch',
+    'somebody left a file',
+    deadRow({ m2: { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } } } }),
+  ),
   dead('track', 'its row is of another track', deadRow({}, { rows: { m3: 420 } })),
-  dead('disk', 'no room for a back-up', deadRow({ m2: { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } } })),
+  dead('disk', 'no room for a backup', deadRow({ m2: { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } } })),
   dead('same-row', 'its row is like all others', deadRow({}, { rows: { m3: 387 } })),
 ];

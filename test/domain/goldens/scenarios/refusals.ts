@@ -1,9 +1,10 @@
 /** Situations in which a strategy that was named has to be refused. */
-import type { ClusterObservation, MemberFacts } from '../../../../src/domain/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../../../src/domain/facts/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, observationOf, THEIR_MARKER, three, UNREACHABLE } from '../../../support/observation.ts';
 import { downgradedAll, downgradedOne, putBackWhileServing, stoppedAll } from '../../../support/planning.ts';
-import { binary, CLEAN, NO_LXD, snapOf } from './facts.ts';
+import { binary, snapOf } from './facts.ts';
+import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
 
 const PATCH = { strategy: 'patch-in-place' } as const;
 const STOP = { strategy: 'stop-patch-start' } as const;
@@ -79,7 +80,7 @@ export const REFUSALS: readonly Scenario[] = [
   onM2('uncounted-one', 'the count of one could not be measured', { binaries: [binary('30131', UNCOUNTED)] }),
   onM2('marker', 'another installation is at work', { marker: THEIR_MARKER }),
   onM2('marker-unreadable', 'something that is no marker', { marker: { kind: 'unreadable' } }),
-  onM2('lxd-debug', 'a binary that replaces the snap’s', { leftovers: { ...CLEAN, lxdDebug: true } }),
+  onM2('lxd-debug', 'a binary that replaces the snap’s', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
   onM2('bump', 'a count that is bumped', { extensionBump: 2 }),
   patch('mixed', 'another version on one', downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } })),
   onM2('same-count', 'the same count from another version', {
@@ -115,11 +116,13 @@ export const REFUSALS: readonly Scenario[] = [
     observation: stoppedAll({ m2: { facts: { changes: DOING } } }),
     asks: [PATCH, STOP],
   },
-  onM2('patch-left', 'somebody’s patch file', { leftovers: { ...CLEAN, patchGlobal: 'UPDATE nodes SET schema=1' } }),
-  onM2('patch-local', 'a patch of the local database', { leftovers: { ...CLEAN, patchLocal: true } }),
-  onM2('recovery', 'a recovery waits', { leftovers: { ...CLEAN, recoveryTarball: true } }),
+  onM2('patch-left', 'somebody’s patch file', {
+    leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' },
+  }),
+  onM2('patch-local', 'a patch of the local database', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
+  onM2('recovery', 'a recovery waits', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
   onM2('clock', 'clocks differ', { clockOffsetMs: -5_001 }),
-  onM2('disk', 'no room for the back-up', { disk: { databaseBytes: 10, freeBytes: 30 } }),
+  onM2('disk', 'no room for the backup', { disk: { databaseBytes: 10, freeBytes: 30 } }),
   onM2('stop-unsafe', 'no crashed branch', { stopKnowsCrashed: false }),
   onM2('stop-unknown', 'whether there is a crashed branch is not known', { stopKnowsCrashed: null }),
   {
@@ -169,7 +172,7 @@ export const REFUSALS: readonly Scenario[] = [
     observation: observationOf({
       members: three(
         { build: '5.21.2' },
-        { m2: { facts: { leftovers: { ...CLEAN, patchGlobal: 'UPDATE nodes SET schema=1' } } } },
+        { m2: { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } } } },
       ),
     }),
     asks: [PATCH],

@@ -1,0 +1,24 @@
+/** Bring every member to another LXD: the snap laid ready everywhere first, then an approval, then all of them in one act. */
+import { requireCluster } from '../src/app/call/clusters.ts';
+import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
+import { WINDOW } from '../src/app/run/start-time.ts';
+import { upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
+
+export const upgrade = defineCommand({
+  name: 'upgrade',
+  summary: 'Lays another LXD ready on every member, and asks for approval to change all of them in one act.',
+  params: {
+    cluster: requiredArgument({ kind: 'cluster' }, 'which cluster.'),
+    to: option(
+      { kind: 'text', placeholder: '<version|revision>' },
+      'Where to; without it the newest of the channel that the members track.',
+    ),
+    at: option({ kind: 'moment', or: [WINDOW] }, 'Approved now, run then: a moment in UTC, or the next change window.'),
+    reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
+  },
+  role: 'operate',
+  form: ['cluster', 'to', 'at', 'reason'],
+  examples: ['upgrade prod', 'upgrade prod --to 5.21.4', 'upgrade prod --at "tue 02:00" --reason "monthly update"'],
+  meantBy: ['update', 'refresh'],
+  handle: (call, { cluster, ...request }) => upgradeCluster(call, requireCluster(call.deps, cluster), request),
+});

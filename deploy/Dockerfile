@@ -1,0 +1,27 @@
+FROM node:24-slim AS build
+WORKDIR /opt/lockstep
+COPY . .
+# The first npm builds it, the second leaves out what only building needs.
+RUN npm ci && npm ci --omit=dev && chmod +x dist/src/cli.js
+
+FROM node:24-slim
+RUN useradd --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
+  && install -d -m 0700 -o lockstep -g lockstep /var/lib/lockstep \
+  && ln -s /opt/lockstep/dist/src/cli.js /usr/local/bin/lockstep
+COPY --from=build /opt/lockstep/package.json /opt/lockstep/LICENSE /opt/lockstep/.env.example /opt/lockstep/
+COPY --from=build /opt/lockstep/deploy /opt/lockstep/deploy
+COPY --from=build /opt/lockstep/node_modules /opt/lockstep/node_modules
+COPY --from=build /opt/lockstep/dist /opt/lockstep/dist
+# Tokens are files of /etc/lockstep, each named like its variable.
+ENV CREDENTIALS_DIRECTORY=/etc/lockstep \
+  LOCKSTEP_CONFIG=/etc/lockstep/clusters.yaml \
+  LOCKSTEP_DATA=/var/lib/lockstep \
+  LOCKSTEP_METRICS_PORT=9464
+VOLUME /var/lib/lockstep
+# By number, so that Kubernetes can tell that it is not root.
+USER 10001:10001
+# The first start of a new version may have to bring years of data up to date, and answers nobody meanwhile.
+HEALTHCHECK --interval=60s --timeout=10s --start-period=600s \
+  CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+ENTRYPOINT ["lockstep"]
+CMD ["start", "--wait"]

@@ -1,0 +1,34 @@
+/**
+ * What a platform refuses, as data: what becomes of the message, what to do about it, and which other way there is. The rows are each
+ * platform's own, from its vendor's lists. A code that stands in none is never final: `passing`.
+ */
+import type { Delivery } from '../../ports/chat.ts';
+
+export type Failure = Exclude<Delivery, { readonly kind: 'delivered' }>;
+
+export interface Refusal<Way extends string> {
+  /** `retry`: passes by itself. `blocked`: somebody can mend it, and `says` how. `gone`: what was meant is no more. */
+  readonly kind: Failure['kind'];
+  /** `{code}` is the code itself. */
+  readonly says: string;
+  /** Another way to tell the same people. */
+  readonly round?: Way;
+}
+
+export type Row<Code extends string | number, Way extends string> = Refusal<Way> & { readonly codes: readonly Code[] };
+
+export function tableOf<Code extends string | number, Way extends string>(
+  rows: readonly Row<Code, Way>[],
+): ReadonlyMap<Code, Refusal<Way>> {
+  return new Map(
+    rows.flatMap(({ codes, says, ...rest }) =>
+      codes.map((code) => [code, { ...rest, says: says.replace('{code}', String(code)) }] as const),
+    ),
+  );
+}
+
+const PAUSE_MS = 2_000;
+
+export function passing(reason: string, afterMs: number = PAUSE_MS): Failure {
+  return { kind: 'retry', afterMs, reason };
+}

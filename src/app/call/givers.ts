@@ -1,0 +1,46 @@
+/**
+ * Who gave an approval, kept so that it can be asked again what they are now. Written before the approval itself; a giver without one
+ * means nothing. Where the platform can't say, the groups of then count.
+ */
+import type { Person } from '../../domain/policy/person.ts';
+import type { CountSays } from '../../domain/says/access.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { standingOf, whyNotApproved, type Given, type Standing } from '../../domain/policy/standing.ts';
+import type { AppDeps } from './deps.ts';
+import { findCluster } from './clusters.ts';
+
+type Needed = Pick<AppDeps, 'store' | 'clusters'> & Partial<Pick<AppDeps, 'chats'>>;
+
+export async function saveGiver({ store }: Needed, run: Run, by: string, person: Person): Promise<void> {
+  await store.setMeta(keyOf(run, by), JSON.stringify(person));
+}
+
+/** Without `chats` the groups of then are taken for those of now: for a card, which is drawn again and again. */
+export async function findStanding(deps: Needed, run: Run): Promise<Standing> {
+  const cluster = findCluster(deps, run.cluster);
+  if (cluster === undefined) return { counting: [], lapsed: [] };
+  const given = run.approvals.map(
+    async (record): Promise<Given> => ({ record, person: await personNow(deps, run, record.by) }),
+  );
+  return standingOf(cluster, run, await Promise.all(given));
+}
+
+/** For the start of a run: null while its approvals are worth what they were. */
+export async function whyLapsed(deps: Needed, run: Run): Promise<CountSays | null> {
+  const cluster = findCluster(deps, run.cluster);
+  return cluster === undefined ? null : whyNotApproved(cluster, await findStanding(deps, run));
+}
+
+async function personNow({ store, chats }: Needed, run: Run, by: string): Promise<Person | null> {
+  const text = await store.getMeta(keyOf(run, by));
+  if (text === null) return null;
+  // Our own writing, read back from our own database.
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by saveGiver alone
+  const person = JSON.parse(text) as Person;
+  const groups = (await chats?.get(person.platform)?.groupsOf?.(person.id)) ?? person.groups;
+  return { ...person, groups };
+}
+
+function keyOf({ id }: Run, by: string): string {
+  return `giver:${id}:${by}`;
+}

@@ -1,0 +1,117 @@
+/**
+ * From a plan to a run that waits for its approval: its card, its buttons and its entries in one commit. Owns that a cluster takes one run
+ * at a time, and what is said of the one that has it.
+ */
+import type { UpgradeAside } from '../../chat/views/brief.ts';
+import type { RunId } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { takesGlass, type Plan, type Planned, type Refusal } from '../../domain/plan/plan.ts';
+import { describePerson, principalOf } from '../../domain/policy/person.ts';
+import { newRun } from '../../domain/run/new-run.ts';
+import { isAppointed, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';
+import { compileStep } from '../../lxd/compile.ts';
+import { type Hold, runActiveWords, waysOutWords } from '../../words/answers/control.ts';
+import { actionRecord } from '../call/action-token.ts';
+import { refuse } from '../call/answer.ts';
+import { refusalOf } from '../call/authorise.ts';
+import type { Call } from '../call/call.ts';
+import { tellWhere } from '../call/card-place.ts';
+import { entryBy } from '../call/entries.ts';
+import { placesOf } from '../call/places.ts';
+import { openingHere, type Opening } from '../incident/incidents.ts';
+import { saveRecommendation } from './recommendation.ts';
+
+export type Accepted = Extract<Planned, { kind: 'plan' }>;
+
+export interface Draft {
+  readonly run: RunId;
+  readonly planned: Accepted;
+  readonly compiled: readonly CompiledStep[];
+  readonly reason: string | null;
+  /** Null for what mends nothing: then the run has cards of its own. */
+  readonly incident: Opening | null;
+  /** What an upgrade's card says besides. */
+  readonly upgrade?: UpgradeAside;
+  /** `Not recovering prod` */
+  readonly refusedAs: string;
+}
+
+export function compilePlan(plan: Plan): readonly CompiledStep[] {
+  return plan.stages.flatMap((stage) =>
+    stage.steps.map((step) => ({ id: step.id, member: step.member, text: compileStep(step) })),
+  );
+}
+
+/** False when another run was faster. */
+export async function draft(call: Call, cluster: ClusterConfig, drafting: Draft): Promise<boolean> {
+  const { deps } = call;
+  const { run: id, planned, reason, incident } = drafting;
+  const run = runOf(call, cluster, drafting);
+  const about = { cluster: cluster.name, run: id };
+  const { recommended, alternatives } = planned;
+  const aside = drafting.upgrade === undefined ? {} : { upgrade: drafting.upgrade };
+  await saveRecommendation(deps.store, id, { recommended, alternatives, ...aside });
+  const drafted = await deps.store.draftRun({
+    run,
+    ...(incident === null ? {} : { incident: openingHere(call, cluster, incident) }),
+    actions: (['approve', 'reject', 'abort'] as const).map((kind) =>
+      actionRecord(deps.tokenKey, { kind, run: id, step: null, member: null }),
+    ),
+    cards: placesOf(call, cluster).map((address) => ({
+      id: deps.ids.messageId(),
+      subject: { kind: 'run', run: id },
+      address,
+      parent: null,
+    })),
+    entries: [
+      entryBy(call, 'plan-drafted', about, {
+        code: 'drafted',
+        run: id,
+        strategy: run.strategy,
+        digest: run.digest.slice(0, 12),
+      }),
+      entryBy(call, 'approval-asked', about, {
+        code: 'approval-asked',
+        run: id,
+        needs: takesGlass(run.plan) ? 'glass' : cluster.approvals.required,
+        why: reason,
+      }),
+    ],
+  });
+  if (!drafted.ok) {
+    await refuse(call, drafting.refusedAs, heldBy(cluster, drafted.error));
+    return false;
+  }
+  deps.outbox.kick();
+  await tellWhere(call, id);
+  return true;
+}
+
+function runOf({ deps, person }: Call, cluster: ClusterConfig, { run: id, planned, compiled, reason }: Draft): Run {
+  const createdAt = deps.clock.nowMs();
+  // Nobody approves for a moment that is over.
+  const left = (planned.plan.startsAt ?? Infinity) - createdAt;
+  return newRun({
+    id,
+    plan: planned.plan,
+    compiled,
+    requestedBy: principalOf(person),
+    requesterDescribedAs: describePerson(person),
+    reason,
+    createdAt,
+    expiresMs: Math.min(cluster.approvals.expiresMs, left),
+    codeVersion: deps.codeVersion,
+  });
+}
+
+function holdOf(holder: Run): Hold {
+  if (isPending(holder)) return 'waits';
+  if (isAppointed(holder)) return 'appointed';
+  return holder.state === 'paused' ? 'paused' : 'works';
+}
+
+export function heldBy(cluster: ClusterConfig, holder: Run): Refusal {
+  const hold = holdOf(holder);
+  const text = runActiveWords(cluster.name, holder, hold);
+  return refusalOf(cluster, [{ code: 'run-active', text }], waysOutWords(holder.id, hold));
+}

@@ -1,0 +1,203 @@
+/**
+ * `recover`: a fresh look, then a plan or a refusal; a plan is drafted in one commit with its approval card and its buttons. Runs
+ * nothing: that takes an approval.
+ */
+import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { requireRunId } from '../../domain/base/ids.ts';
+import { digest } from '../../domain/base/digest.ts';
+import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
+import { diagnose } from '../../domain/diagnose/index.ts';
+import type { Diagnosis } from '../../domain/diagnose/types.ts';
+import { describePerson } from '../../domain/policy/person.ts';
+import type { Plan, Refusal, Strategy } from '../../domain/plan/plan.ts';
+import type { CompiledStep, Run } from '../../domain/run/run.ts';
+import { holdersOf, withoutHolders, type TakenOver } from '../../domain/plan/take-over.ts';
+import { PATIENCE_MS } from '../../engine/look-again.ts';
+import { VERBS } from '../../lxd/verbs/index.ts';
+import { notDone } from '../../words/answers/not-done.ts';
+import { needsRollbackWords } from '../../words/answers/undo.ts';
+import { titleOf } from '../../words/findings/index.ts';
+import { askedForTitle } from '../../words/incidents/opening.ts';
+import { plannedInWords } from '../../words/planned.ts';
+import { refuse, renderRefusal } from '../call/answer.ts';
+import { refusalOf, refusedRole } from '../call/authorise.ts';
+import { approvalTerms } from './approval-terms.ts';
+import { type Accepted, compilePlan, draft, heldBy } from './draft.ts';
+import type { Call } from '../call/call.ts';
+import { requireCluster } from '../call/clusters.ts';
+import { entryBy } from '../call/entries.ts';
+import type { Opening } from '../incident/incidents.ts';
+import { lookAt, type Look } from '../look/look.ts';
+import { findRecommendation } from './recommendation.ts';
+import { ok } from '../../domain/base/result.ts';
+import { expireOld } from './run-choice.ts';
+import { startTimeOf } from './start-time.ts';
+import { findUndo } from './undo.ts';
+
+export interface RecoverRequest {
+  readonly strategy: Strategy | null;
+  /** The run to undo, with strategy `rollback`; id or its beginning. */
+  readonly of: string | null;
+  /** The version or revision to go to. */
+  readonly to: string | null;
+  readonly instances: 'keep' | 'stop';
+  /** When it is to begin, as typed; null with its approval. */
+  readonly at: string | null;
+  readonly reason: string | null;
+  readonly dryRun: boolean;
+  /** From another installation that holds the cluster. Where none does it asks for nothing more. */
+  readonly takeOver: boolean;
+}
+
+/** What the button "Draft recovery" asks for. */
+export const RECOMMENDED: RecoverRequest = {
+  strategy: null,
+  of: null,
+  to: null,
+  instances: 'keep',
+  at: null,
+  reason: null,
+  dryRun: false,
+  takeOver: false,
+};
+
+/** As it was asked for then: what was recommended is left to the planner again. */
+export async function recoverAgain(call: Call, { id, cluster, strategy, plan, reason }: Run): Promise<void> {
+  const { recommended } = await findRecommendation(call.deps.store, id);
+  const to = plan.to ?? null;
+  const of = plan.undoes?.run ?? null;
+  return recover(call, requireCluster(call.deps, cluster), {
+    strategy: recommended && to === null && of === null ? null : strategy,
+    of,
+    to,
+    instances: plan.instancesPolicy,
+    at: null,
+    reason,
+    dryRun: false,
+    takeOver: plan.takesOver !== undefined,
+  });
+}
+
+export async function recover(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
+  const { deps } = call;
+  const title = notDone('recover', cluster.name);
+  const role = refusedRole(call.person, 'operate', cluster);
+  if (role !== null) return refuse(call, title, role);
+  await expireOld(call);
+  const holder = request.dryRun ? null : await deps.store.findActiveRun(cluster.name);
+  if (holder !== null) return refuse(call, title, heldBy(cluster, holder));
+  if (request.of !== null && request.strategy !== 'rollback') return refuse(call, title, needsRollback(cluster));
+  const undo = request.of === null ? ok(null) : await findUndo(call, cluster, request.of);
+  if (!undo.ok) {
+    await call.tell(undo.error);
+    return;
+  }
+  const startsAt = startTimeOf({ cluster, at: request.at, now: deps.clock.nowMs() });
+  if (!startsAt.ok) {
+    await call.tell(startsAt.error);
+    return;
+  }
+  const look = await lookAt(call, cluster, { timeoutMs: PATIENCE_MS });
+  const run = requireRunId(deps.ids.runId());
+  const { holders, ...seen } = await seenFor(call, cluster, look, request);
+  const answer = plannedInWords(
+    planRecovery(
+      {
+        ...seen,
+        cluster,
+        releases: deps.releases,
+        strategy: request.strategy,
+        to: request.to,
+        undo: undo.value,
+        instances: request.instances,
+        confirmStop: 'at-approval',
+        run: request.dryRun ? null : run,
+      },
+      VERBS,
+    ),
+  );
+  if (answer.kind === 'refusal') return refusePlan(call, cluster, answer.refusal, look.answer);
+  const plan: Plan = {
+    ...answer.plan,
+    ...(holders.length === 0 ? {} : { takesOver: holders }),
+    ...(startsAt.value === null ? {} : { startsAt: startsAt.value }),
+  };
+  const planned = { ...answer, plan };
+  const compiled = compilePlan(planned.plan);
+  if (request.dryRun) return showDryRun(call, cluster, planned, compiled, request, look.answer);
+  await look.leave();
+  const incident = incidentOf(look.diagnosis);
+  await draft(call, cluster, { run, planned, compiled, reason: request.reason, incident, refusedAs: title });
+}
+
+/** With `--take-over` as it will be once the other installation's marker has given way. */
+async function seenFor(
+  { deps }: Call,
+  cluster: ClusterConfig,
+  { observation, diagnosis }: Look,
+  { takeOver }: RecoverRequest,
+): Promise<Pick<PlanInput, 'observation' | 'diagnosis'> & { readonly holders: readonly TakenOver[] }> {
+  const isHeld = diagnosis.findings.some(({ kind }) => kind === 'held-elsewhere');
+  if (!takeOver || !isHeld) return { observation, diagnosis, holders: [] };
+  const holders = holdersOf(observation, (await deps.markers?.traces(cluster)) ?? []);
+  const after = withoutHolders(observation, holders);
+  return { observation: after, diagnosis: diagnose(after, deps.releases), holders };
+}
+
+type Answer = Look['answer'];
+
+async function refusePlan(call: Call, cluster: ClusterConfig, refusal: Refusal, answer: Answer): Promise<void> {
+  const says = { code: 'plan-refused', reasons: refusal.reasons.map(({ code }) => code) } as const;
+  await call.deps.store.appendTimeline(
+    [entryBy(call, 'plan-refused', { cluster: cluster.name, run: null }, says)],
+    call.deps.clock.nowMs(),
+  );
+  await answer(renderRefusal(notDone('recover', cluster.name), refusal));
+}
+
+async function showDryRun(
+  call: Call,
+  cluster: ClusterConfig,
+  planned: Accepted,
+  compiled: readonly CompiledStep[],
+  request: RecoverRequest,
+  answer: Answer,
+): Promise<void> {
+  const view = {
+    run: null,
+    plan: planned.plan,
+    compiled,
+    digest: digest(planned.plan, compiled),
+    expiresAt: null,
+    recommended: planned.recommended,
+    alternatives: planned.alternatives,
+    requestedBy: describePerson(call.person),
+    reason: request.reason,
+    approvals: [],
+    ...approvalTerms(cluster, planned.plan),
+    now: call.deps.clock.nowMs(),
+    actions: [],
+  };
+  const root = await answer({ message: planMessage(view), data: planData(view) });
+  await call.post({ message: planDetailMessage(view), data: null }, call.address.thread ?? root);
+}
+
+/** As bad as the worst that was found, and called by it. */
+function incidentOf({ findings }: Diagnosis): Opening {
+  const [worst] = findings;
+  const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
+  const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
+  const because = { findings: causes.map(({ kind }) => kind), since: null };
+  return {
+    title: worst === undefined ? askedForTitle() : titleOf(worst),
+    severity,
+    origin: 'recover',
+    because,
+  };
+}
+
+function needsRollback(cluster: ClusterConfig): Refusal {
+  const reason = { code: 'strategy-not-available', text: needsRollbackWords() } as const;
+  return refusalOf(cluster, [reason], '/lxd help recover');
+}

@@ -1,0 +1,95 @@
+/**
+ * What was laid ready on members for an upgrade, remembered until it is gone there: after a rejection, an expiry, an abort, a refused plan,
+ * and after a Lockstep that died in between. Owns when it may go: no open run needs it, and nobody here is at work with it.
+ */
+import type { ClusterName } from '../../domain/base/ids.ts';
+import { brokenOffMessage } from '../../chat/views/staging.ts';
+import type { Address } from '../../ports/chat.ts';
+import type { Store } from '../../ports/store.ts';
+import type { AppDeps } from '../call/deps.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
+
+/** Members that did not answer are asked again so much later, in ms. */
+const AGAIN_MS = 10 * 60_000;
+
+const atWork = new WeakMap<object, Set<ClusterName>>();
+
+function atWorkOn(store: object): Set<ClusterName> {
+  const known = atWork.get(store) ?? new Set<ClusterName>();
+  atWork.set(store, known);
+  return known;
+}
+
+/** Remembered before the first member is asked. While `work` lasts nothing of it goes. */
+export async function whileStaging<T>({ store }: Pick<Deps, 'store'>, cluster: ClusterName, work: () => Promise<T>) {
+  const names = atWorkOn(store);
+  names.add(cluster);
+  try {
+    await keepStaged(store, cluster, 0);
+    return await work();
+  } finally {
+    names.delete(cluster);
+  }
+}
+
+interface Place {
+  readonly address: Address;
+  readonly id: string;
+}
+
+/** The card that shows how far it is, so that it does not stand still for ever where its Lockstep died; null once it says the end. */
+export async function keepCard(
+  store: Pick<Store, 'setMeta'>,
+  cluster: ClusterName,
+  place: Place | null,
+): Promise<void> {
+  await store.setMeta(cardKeyOf(cluster), place === null ? GONE : JSON.stringify(place));
+}
+
+async function endCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
+  const text = await store.getMeta(cardKeyOf(cluster));
+  if (text === null || text === GONE) return;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by keepCard alone
+  const { address, id } = JSON.parse(text) as Place;
+  const rendered = { message: brokenOffMessage(cluster), data: null };
+  const delivery = await chats.get(address.platform)?.edit(address, id, rendered);
+  if (delivery?.kind !== 'retry') await keepCard(store, cluster, null);
+}
+
+/** `until`: ms UTC, for whoever asks again within that time. */
+export async function keepStaged(store: Pick<Store, 'setMeta'>, cluster: ClusterName, until: number): Promise<void> {
+  await store.setMeta(keyOf(cluster), String(until));
+}
+
+/** Takes away what nobody needs any more. Safe to call at any time, and often. */
+export async function tidyStaged(deps: Deps): Promise<void> {
+  const { store, clock, clusters, stager, log } = deps;
+  if (stager === undefined) return;
+  const busy = atWorkOn(store);
+  for (const cluster of clusters) {
+    const until = await store.getMeta(keyOf(cluster.name));
+    if (until === null || until === GONE || busy.has(cluster.name) || clock.nowMs() < Number(until)) continue;
+    if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') continue;
+    busy.add(cluster.name);
+    try {
+      await endCard(deps, cluster.name);
+      const left = await stager.unstage(cluster);
+      if (left.length > 0)
+        log.info('what was staged could not be removed yet', { cluster: cluster.name, left: left.join(', ') });
+      await store.setMeta(keyOf(cluster.name), left.length === 0 ? GONE : String(clock.nowMs() + AGAIN_MS));
+    } finally {
+      busy.delete(cluster.name);
+    }
+  }
+}
+
+const GONE = '';
+
+function cardKeyOf(cluster: ClusterName): string {
+  return `staging-card:${cluster}`;
+}
+
+function keyOf(cluster: ClusterName): string {
+  return `staged:${cluster}`;
+}

@@ -1,0 +1,70 @@
+/** Asks members and store which revision is meant, and no more of them than it takes. */
+import type { MemberName } from '../../domain/base/ids.ts';
+import type { Result } from '../../domain/base/result.ts';
+import type { Diagnosis } from '../../domain/diagnose/types.ts';
+import type { ClusterConfig, Member } from '../../domain/facts/cluster.ts';
+import type { ClusterObservation } from '../../domain/facts/observation.ts';
+import type { OfferAnswer } from '../../domain/facts/offer.ts';
+import type { ChannelHead } from '../../domain/facts/staging.ts';
+import { requestedTarget } from '../../domain/strategies/shared/target-build.ts';
+import { viewOf } from '../../domain/strategies/shared/view.ts';
+import type { AppDeps } from '../call/deps.ts';
+import type { NoTarget } from '../../words/answers/upgrade.ts';
+import { chooseTarget, type Target } from './choose-revision.ts';
+
+interface Seen {
+  readonly cluster: ClusterConfig;
+  readonly observation: ClusterObservation;
+  readonly diagnosis: Diagnosis;
+}
+
+export async function findTarget(deps: AppDeps, seen: Seen, to: string | null): Promise<Result<Target, NoTarget>> {
+  const { members } = seen.diagnosis;
+  const offers = await offersFor(deps, seen);
+  const tracked = trackedBy(seen, members[0]?.member);
+  const known = { members, tracked, to, offers, heads: new Map<string, readonly ChannelHead[]>(), kept: new Map() };
+  const first = chooseTarget(known);
+  if (first.ok || (first.error.of !== 'no-version' && first.error.of !== 'store-silent')) return first;
+  return chooseTarget({ ...known, heads: await headsFor(deps, seen), kept: keptFor(deps, seen, to) });
+}
+
+async function offersFor({ offers }: AppDeps, { cluster }: Seen): Promise<ReadonlyMap<MemberName, OfferAnswer>> {
+  if (offers === undefined) return new Map();
+  const { signal } = new AbortController();
+  const answers = cluster.members.map(
+    async (member) => [member.name, await offers.read(cluster, member, signal)] as const,
+  );
+  return new Map(await Promise.all(answers));
+}
+
+function trackedBy({ observation }: Seen, member: MemberName | undefined): string | null {
+  return observation.members.find((one) => one.member === member)?.facts?.snap?.tracking ?? null;
+}
+
+/** One member of each architecture speaks for the others; the channel that it tracks comes first. */
+async function headsFor({ offers }: AppDeps, seen: Seen): Promise<ReadonlyMap<string, readonly ChannelHead[]>> {
+  const { cluster, diagnosis } = seen;
+  const speakers = new Map<string, Member>();
+  for (const { member, architecture } of diagnosis.members) {
+    const found = cluster.members.find(({ name }) => name === member);
+    if (found !== undefined && !speakers.has(architecture ?? '')) speakers.set(architecture ?? '', found);
+  }
+  const { signal } = new AbortController();
+  const heads = [...speakers].map(async ([architecture, member]) => {
+    const said = (await offers?.channels(cluster, member, signal)) ?? [];
+    const tracked = trackedBy(seen, member.name);
+    return [
+      architecture,
+      said.toSorted((a, b) => Number(b.channel === tracked) - Number(a.channel === tracked)),
+    ] as const;
+  });
+  return new Map(await Promise.all(heads));
+}
+
+/** A lower release may be on the members still, and in no channel any more. */
+function keptFor({ releases }: AppDeps, seen: Seen, to: string | null): ReadonlyMap<string, string> {
+  if (to === null) return new Map();
+  const view = viewOf({ ...seen, releases, strategy: null, instances: 'keep', confirmStop: null, run: null });
+  const answer = requestedTarget(view, to);
+  return answer.kind === 'target' ? answer.target.revisions : new Map();
+}

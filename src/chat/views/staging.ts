@@ -1,0 +1,56 @@
+/** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
+import type { MemberName } from '../../domain/base/ids.ts';
+import type { Staging } from '../../domain/facts/staging.ts';
+import { heading, message, nextCommand, note, text } from '../build.ts';
+import type { Message } from '../message.ts';
+import { plural } from '../../words/cards.ts';
+
+export interface StagingView {
+  readonly cluster: string;
+  /** `LXD 5.21.7`, `revision 32455` */
+  readonly what: string;
+  readonly progress: ReadonlyMap<MemberName, Staging>;
+}
+
+const CELLS = 10;
+const MB = 1_000_000;
+
+export function stagingMessage({ cluster, what, progress }: StagingView): Message {
+  const all = [...progress.values()];
+  const ready = all.filter(({ kind }) => kind === 'ready').length;
+  const title = `${cluster}: getting ${what} ready, ${ready} of ${all.length} staged`;
+  const share = all.reduce((sum, each) => sum + shareOf(each), 0) / Math.max(1, all.length);
+  const cells = Math.floor(share * CELLS);
+  const loading = all.filter((each) => each.kind === 'under-way');
+  const bytes = loading.reduce((sum, each) => sum + each.bytes, 0);
+  const of = loading.reduce((sum, each) => sum + each.of, 0);
+  const size = of === 0 ? '' : `  ${Math.round(bytes / MB)} of about ${Math.round(of / MB)} MB`;
+  return message(title, 'info', [
+    heading(title),
+    text(`${'▓'.repeat(cells)}${'░'.repeat(CELLS - cells)}${size}`),
+    note('Nothing that runs is changed.'),
+  ]);
+}
+
+function shareOf(staging: Staging): number {
+  if (staging.kind !== 'under-way') return 1;
+  return staging.of === 0 ? 0 : Math.min(0.95, staging.bytes / staging.of);
+}
+
+/** What that card says once it is over and the plan stands elsewhere. */
+export function stagedMessage({ cluster, what, progress }: StagingView): Message {
+  const words = `${cluster}: ${what} lies ready on ${plural(progress.size, 'member')}. What it changes is on the next card.`;
+  return message(words, 'neutral', []);
+}
+
+/** After a Lockstep that ended in the middle of it, or could not go on. */
+export function brokenOffMessage(cluster: string): Message {
+  const words = `${cluster}: getting the upgrade ready was broken off. Nothing that runs was changed.`;
+  return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
+}
+
+/** To who asks for the same while it is under way. */
+export function joinedMessage(cluster: string): Message {
+  const words = `An upgrade of ${cluster} is being prepared already; its card shows how far it is.`;
+  return message(words, 'neutral', [text(words)]);
+}

@@ -1,0 +1,33 @@
+/** What the planner answers, as values. `src/words/planned.ts` has the sentences. */
+import type { FindingWay } from '../finding/finding.ts';
+import type { ClusterName } from '../base/ids.ts';
+import type { Plan, Strategy } from '../plan/plan.ts';
+import type { RefusalSays } from '../says/refusals/index.ts';
+import type { Reason } from '../strategies/shared/reasons.ts';
+
+export interface Next {
+  readonly way: FindingWay;
+  /** The way of a finding, which says it in the same words. */
+  readonly isFound: boolean;
+}
+
+export interface Choice {
+  readonly strategy: Strategy;
+  /** Null where it could be planned now. */
+  readonly against: RefusalSays | null;
+}
+
+export type Answer =
+  | {
+      readonly kind: 'plan';
+      readonly plan: Plan;
+      readonly recommended: boolean;
+      readonly alternatives: readonly Choice[];
+    }
+  | {
+      readonly kind: 'refusal';
+      readonly cluster: ClusterName;
+      readonly reasons: readonly Reason[];
+      readonly next: Next;
+      readonly alternatives: readonly Choice[];
+    };

@@ -1,0 +1,74 @@
+/**
+ * Whether an approved plan is still the one for the cluster: planned anew, it has the same steps, for the same reason, and nothing
+ * speaks against it. Owns that comparison, and names one thing that changed. How long a step may take is no part of it.
+ */
+import { canonicalJson } from '../base/canonical.ts';
+import type { Diagnosis } from '../diagnose/types.ts';
+import type { Plan, PlanStep } from '../plan/plan.ts';
+import { changedFacts, planFacts } from '../plan/plan-facts.ts';
+import type { ChangedSays } from '../says/changed.ts';
+import type { PlanFact } from '../says/plan-fact.ts';
+import type { Verbs } from '../plan/verb.ts';
+import type { Answer } from './answer.ts';
+import { planRecovery } from './index.ts';
+import type { PlanInput } from '../strategies/shared/view.ts';
+
+export type Holding =
+  | { readonly kind: 'holds' }
+  | {
+      readonly kind: 'changed';
+      readonly what: ChangedSays;
+      /** Another look could say otherwise: a member that fails and starts again looks like this at one moment and like that at the next. */
+      readonly mayBlur: boolean;
+    };
+
+/** `input` is the question that the plan once answered, put to what is seen now. */
+export function stillHolds(approved: Plan, input: PlanInput, verbs: Verbs): Holding {
+  const { observation, diagnosis } = input;
+  const [changed] = changedFacts(factsOf(approved), planFacts(observation, diagnosis));
+  if (changed !== undefined) return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBlur: false };
+  const what = differenceTo(approved, planRecovery({ ...input, approved }, verbs));
+  return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBlur: isRestless(diagnosis) };
+}
+
+/** Those that are kept in words are of an older Lockstep, whose plans are not begun. */
+function factsOf({ facts = [] }: Plan): readonly PlanFact[] {
+  return isList(facts) ? facts : [];
+}
+
+function isList(facts: NonNullable<Plan['facts']>): facts is readonly PlanFact[] {
+  return Array.isArray(facts);
+}
+
+function differenceTo(approved: Plan, answer: Answer): ChangedSays | null {
+  if (answer.kind === 'refusal') {
+    const [first] = answer.reasons;
+    if (first === undefined) throw new Error('a refusal without a reason');
+    return { of: 'refused', says: first.says };
+  }
+  const before = stepsOf(approved);
+  const now = stepsOf(answer.plan);
+  const added = [...now].find(([key]) => !before.has(key))?.[1];
+  if (added !== undefined) return differing('added', answer.plan, added);
+  const gone = [...before].find(([key]) => !now.has(key))?.[1];
+  return gone === undefined ? null : differing('gone', approved, gone);
+}
+
+function differing(of: 'added' | 'gone', { strategy }: Plan, { call, member }: PlanStep): ChangedSays {
+  return { of, strategy, call, member };
+}
+
+/** What each step does, where and in which stage → the step. */
+function stepsOf({ stages }: Plan): ReadonlyMap<string, PlanStep> {
+  const steps = stages.flatMap((stage) => stage.steps);
+  return new Map(steps.map((step) => [`${step.id}@${step.member} ${canonicalJson(withoutTimes(step))}`, step]));
+}
+
+function withoutTimes({ call }: PlanStep): object {
+  return { ...call, waitS: undefined };
+}
+
+/** Somebody neither serves nor rests. */
+function isRestless({ members }: Diagnosis): boolean {
+  return members.some(({ phase }) => phase !== 'serving' && phase !== 'stopped');
+}

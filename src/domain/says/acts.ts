@@ -1,0 +1,43 @@
+/** What a person does about a refusal, before the command that follows. */
+import type { MemberName } from '../base/ids.ts';
+import type { ByHand } from './by-hand.ts';
+
+/** Something is done outside Lockstep, and then the cluster is read again. */
+export type Chore =
+  | 'wait-seconds'
+  | 'wait-minute'
+  | 'find-marker'
+  | 'one-revision'
+  | 'one-version'
+  | 'reach-member'
+  | 'bring-back'
+  | 'bring-back-or-follow'
+  | 'forward-to-database'
+  | 'forward-to-before'
+  | 'forward-to-track'
+  | 'move-patch'
+  | 'move-tarball'
+  | 'move-debug'
+  | 'free-space'
+  | 'set-clocks'
+  | 'await-snapd'
+  | 'start-members'
+  | 'end-join'
+  | 'check-addresses'
+  | 'follow-guide'
+  | 'name-members'
+  | 'end-bump'
+  | 'check-host'
+  | 'bring-snaps'
+  | 'move-buckets'
+  | 'renew-certificate';
+
+export type ActSays =
+  /** `byHand`: what that strategy does, as a person would type it; null where it is more than that. */
+  | { readonly of: 'safe-now'; readonly byHand: ByHand | null }
+  | { readonly of: 'ask-again' | 'nothing' | 'keep-running' | 'other-plan' }
+  /** What `explain` is asked for. */
+  | { readonly of: 'see-why' | 'see-measurement' | 'see-member' | 'decide-version' }
+  | { readonly of: 'by-hand'; readonly does: ByHand }
+  | { readonly of: 'read-log'; readonly members: readonly MemberName[] }
+  | { readonly of: 'chore'; readonly chore: Chore };

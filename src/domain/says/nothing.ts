@@ -1,0 +1,2 @@
+/** Of a finding whose words need no more than its members. */
+export type Nothing = Readonly<Record<string, never>>;

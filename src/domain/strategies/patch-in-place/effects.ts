@@ -1,0 +1,17 @@
+/** All are down already, and nothing is stopped. */
+import { namesOf } from '../../diagnose/text.ts';
+import type { PlanEffects } from '../../plan/plan.ts';
+import { untouched, warningsOf } from '../shared/effects.ts';
+import { patchEffects } from '../shared/patch-effects.ts';
+import type { PlannerView } from '../shared/view.ts';
+import { chooseLooper } from './stages.ts';
+
+export function effects(view: PlannerView): PlanEffects {
+  return {
+    outage: { code: 'patched', down: namesOf(view.reached), by: chooseLooper(view).member },
+    instances: untouched(view),
+    instancesStopped: 0,
+    ...patchEffects(view),
+    warnings: warningsOf(view),
+  };
+}

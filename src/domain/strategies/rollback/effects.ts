@@ -1,0 +1,20 @@
+/** Taking a file away that nobody has read changes nothing. */
+import type { PlanEffects } from '../../plan/plan.ts';
+import { moveEffects } from '../shared/move-effects.ts';
+import type { PlannerView } from '../shared/view.ts';
+import { requireUndoMove, unconsumed } from './undo.ts';
+
+export function effects(view: PlannerView): PlanEffects {
+  return unconsumed(view).length > 0 ? removeEffects() : moveEffects(view, requireUndoMove(view));
+}
+
+function removeEffects(): PlanEffects {
+  return {
+    outage: { code: 'none' },
+    instances: { code: 'none' },
+    instancesStopped: 0,
+    irreversible: [],
+    rollback: { code: 'draft-again' },
+    warnings: [{ code: 'as-before' }],
+  };
+}

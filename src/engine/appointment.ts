@@ -1,0 +1,56 @@
+/**
+ * An approved run that begins at an appointed moment. Owns the waiting, the word an hour before, and how late is too late. Nothing of it is
+ * kept but in the store: another process waits on.
+ */
+import type { Run } from '../domain/run/run.ts';
+import type { RunSays } from '../domain/says/run.ts';
+import { saysOf } from '../domain/timeline/older-texts.ts';
+import { loadRun, type RunContext } from './context.ts';
+
+/** A later start would be one for which nobody is there any more. */
+const LATEST_MS = 5 * 60_000;
+const WORD_BEFORE_MS = 60 * 60_000;
+/** A host that slept, or whose clock was set, is noticed within so long. */
+const LOOK_MS = 60_000;
+
+export function isAhead({ plan }: Run, now: number): boolean {
+  return plan.startsAt !== undefined && now < plan.startsAt;
+}
+
+/** Null while it may start. */
+export function missedStart({ plan }: Run, now: number): RunSays | null {
+  const at = plan.startsAt;
+  return at === undefined || now - at <= LATEST_MS ? null : { code: 'start-missed', at };
+}
+
+/** True when its moment has come; false when it ended before, or the process drains. A store that is in trouble is asked again. */
+export async function awaitStart(context: RunContext): Promise<boolean> {
+  const { deps, draining, id } = context;
+  while (!draining.aborted) {
+    const left = await untilStart(context).catch((cause: unknown) => {
+      deps.log.warn('a run that waits for its time could not be read', { run: id, why: String(cause) });
+      return LOOK_MS;
+    });
+    if (left === null || left <= 0) return left !== null;
+    await deps.timers.sleep(Math.min(left, LOOK_MS), draining);
+  }
+  return false;
+}
+
+/** In ms; null when it is not waited for any more. */
+async function untilStart(context: RunContext): Promise<number | null> {
+  const run = await loadRun(context);
+  if (run.state !== 'approved') return null;
+  const left = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
+  if (left > 0 && left <= WORD_BEFORE_MS) await sayIfNews(context, run);
+  return left;
+}
+
+/** Once; and not to those who approved it within that hour. */
+async function sayIfNews({ deps, journal }: RunContext, { id, plan, approvals }: Run): Promise<void> {
+  const at = plan.startsAt ?? 0;
+  if (approvals.some((approval) => approval.at >= at - WORD_BEFORE_MS)) return;
+  const entries = await deps.store.listTimeline({ run: id, kind: 'note' });
+  if (entries.some((entry) => saysOf(entry).some(({ code }) => code === 'starts-soon'))) return;
+  await journal.note([journal.entry('note', { code: 'starts-soon', run: id, at })]);
+}

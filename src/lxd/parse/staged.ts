@@ -1,0 +1,59 @@
+/** What lies ready on a member for an upgrade: the lines of its `staged`, which the staging text wrote. */
+import { X509Certificate } from 'node:crypto';
+import type { StagedFacts } from '../../domain/facts/observation.ts';
+import { ok } from '../../domain/base/result.ts';
+import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
+import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
+
+export function parseStaged(parts: Parts): Parsed<StagedFacts> {
+  const text = textOf(parts, 'staged');
+  if (!text.ok) return text;
+  const values = new Map(
+    splitLines(text.value).map((line) => [line.split('=')[0], clipText(line.replace(/^[^=]*=/, ''))]),
+  );
+  const known = (name: string): string | null => {
+    const value = values.get(name) ?? '';
+    return value === '' || value === 'unknown' || value === 'none' ? null : value;
+  };
+  const revision = known('revision');
+  const sha256 = known('sha256');
+  const bytes = parseCount(known('bytes') ?? undefined);
+  if (revision === null || sha256 === null || bytes === null || !/^[0-9a-f]{64}$/.test(sha256)) {
+    return unparsable('staged', text.value);
+  }
+  const snapdWanted = known('snapd-wanted');
+  const snapd = known('snapd');
+  return ok({
+    revision,
+    version: known('version') ?? 'unknown',
+    sha256,
+    bytes,
+    base: known('base'),
+    hasBase: known('has-base') === 'yes',
+    snapdWanted,
+    snapd,
+    isSnapdTooOld: snapdWanted !== null && snapd !== null && isBelow(snapd, snapdWanted),
+    localBuckets: parseCount(known('local-buckets') ?? undefined),
+    certificateUntil: certificateEnd(parts),
+  });
+}
+
+/** By their numbers: `2.68.3+ubuntu24.04` is below `2.75`. */
+function isBelow(version: string, wanted: string): boolean {
+  const numbers = (text: string): readonly number[] => (/^\d+(?:\.\d+)*/.exec(text)?.[0] ?? '').split('.').map(Number);
+  const have = numbers(version);
+  const need = numbers(wanted);
+  const at = need.findIndex((part, index) => part !== (have[index] ?? 0));
+  return at >= 0 && (have[at] ?? 0) < (need[at] ?? 0);
+}
+
+function certificateEnd(parts: Parts): number | null {
+  const part = parts.get('certificate');
+  if (part?.code !== 0) return null;
+  try {
+    const end = Date.parse(new X509Certificate(decodeText(part.bytes)).validTo);
+    return Number.isNaN(end) ? null : end;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * Probe, what is staged for an upgrade. A member where nothing is pays with one test of a builtin. `staged` is written last and whole, so
+ * that what lies beside it without it counts for nothing.
+ */
+
+/** Root's alone. Holds `lxd_N.snap` and `lxd_N.assert`, what was read of them in `read/`, and `staged`. */
+export const UPGRADE_FOLDER = '$R/var/lib/lockstep/upgrade';
+
+/** `next_binary` leaves the staged `next` revision and its binary in `file`; fails where there is none. */
+export const STAGED_SCRIPT = `G="${UPGRADE_FOLDER}"
+staged() {
+  [ -f "$G/staged" ] || return 0
+  run staged 2 head -c 4096 "$G/staged"
+  run certificate 2 head -c 65536 "$L/cluster.crt"
+}
+next_binary() {
+  next=
+  [ -f "$G/staged" ] || return 1
+  IFS= read -r next <"$G/staged"
+  next=\${next#revision=}
+  case $next in ''|*[!0-9x]*) return 1 ;; esac
+  for file in "$G/read/sbin/lxd" "$G/read/bin/lxd"; do [ -f "$file" ] && return 0; done
+  return 1
+}
+`;

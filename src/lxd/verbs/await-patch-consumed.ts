@@ -1,0 +1,39 @@
+/** Waiting until LXD has taken the patch file. Gone is not applied. */
+import type { CallOf } from '../../domain/plan/verb.ts';
+import { waitedMs } from '../timeouts.ts';
+import { waitText, type Body } from '../texts/build.ts';
+import type { Verb } from '../verb.ts';
+
+type Call = CallOf<'await-patch-consumed'>;
+
+export const awaitPatchConsumed: Verb<Call> = {
+  effect: 'read',
+  timeoutMs: waitedMs,
+  isAskedAgain: true,
+  text,
+  look,
+};
+
+function text({ waitS }: Call): Body {
+  return {
+    uses: [],
+    body: `[ -d "$D" ] && [ -x "$D" ] || failed reason=no-database
+end=$(($(date +%s) + ${waitText(waitS)}))
+while [ -e "$D/patch.global.sql" ]; do
+  [ "$(date +%s)" -lt "$end" ] || waiting reason=still-there
+  sleep 0.1
+done
+finish_done
+`,
+  };
+}
+
+function look(): Body {
+  return {
+    uses: [],
+    body: `[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
+if [ -e "$D/patch.global.sql" ]; then finish 0 not-done; fi
+finish_done
+`,
+  };
+}

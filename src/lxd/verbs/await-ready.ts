@@ -1,0 +1,51 @@
+/** Waiting until LXD says that it is ready. */
+import type { CallOf } from '../../domain/plan/verb.ts';
+import { UNIT } from '../script/prologue.ts';
+import { waitedMs } from '../timeouts.ts';
+import { waitText, type Body } from '../texts/build.ts';
+import type { Verb } from '../verb.ts';
+
+type Call = CallOf<'await-ready'>;
+
+export const awaitReady: Verb<Call> = {
+  effect: 'read',
+  timeoutMs: waitedMs,
+  proves: 'serving',
+  isAskedAgain: true,
+  text,
+  look,
+};
+
+/**
+ * Not longer than there is hope. Before this step the numbers in the database were corrected; a daemon that starts after that and is
+ * behind all the same proves that they were not, as when the database's leader restarted under LXD's hands: the patch file is gone
+ * then, and nothing was changed. The first such line may come from a start before; the second can't.
+ */
+function text({ waitS }: Call): Body {
+  return {
+    uses: ['state', 'ready'],
+    body: `began=$(date +%s)
+end=$((began + ${waitText(waitS)})) rounds=0
+times_behind() {
+  timeout -k 1 5 journalctl -u ${UNIT} --since "@$began" -o cat --no-pager -q | grep -acE '^Error: .*version is behind'
+}
+while :; do
+  is_ready && finish_done
+  [ "$state" = failed ] && failed reason=unit-failed
+  rounds=$((rounds + 1))
+  [ $((rounds % 6)) != 0 ] || [ "$(times_behind)" -lt 2 ] || waiting reason=still-behind state=$state
+  [ "$(date +%s)" -lt "$end" ] || waiting reason=not-ready state=$state
+  sleep 0.5
+done
+`,
+  };
+}
+
+function look(): Body {
+  return {
+    uses: ['state', 'ready'],
+    body: `is_ready && finish_done
+finish 0 not-done state=$state
+`,
+  };
+}

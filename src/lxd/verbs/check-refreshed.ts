@@ -1,0 +1,41 @@
+/** That revision is installed, snapd is at rest, and LXD does not serve; fails otherwise. */
+import type { CallOf } from '../../domain/plan/verb.ts';
+import { snapState } from '../texts/snapd.ts';
+import { shortMs } from '../timeouts.ts';
+import type { Body } from '../texts/build.ts';
+import type { Verb } from '../verb.ts';
+
+type Call = CallOf<'check-refreshed'>;
+
+export const checkRefreshed: Verb<Call> = {
+  effect: 'read',
+  timeoutMs: shortMs,
+  /**
+   * It is asked only where the rows are above what the new release takes, and that one ends at each start until they are corrected.
+   */
+  proves: 'crash-looping',
+  text,
+  look,
+};
+
+function text({ revision }: Call): Body {
+  return {
+    uses: ['state', 'ready'],
+    body: `${snapState(revision)}snap_state || failed reason=snapd
+[ "$revision" = "$wanted" ] || refused reason=revision revision=$revision
+[ -z "$change" ] || refused reason=change-in-progress change=$change
+is_ready && refused reason=serving
+finish_done revision=$revision
+`,
+  };
+}
+
+function look({ revision }: Call): Body {
+  return {
+    uses: ['state', 'ready'],
+    body: `${snapState(revision)}snap_state || finish 0 unknown reason=snapd
+[ "$revision" = "$wanted" ] && [ -z "$change" ] && ! is_ready && finish_done revision=$revision
+finish 0 not-done revision=$revision
+`,
+  };
+}

@@ -1,0 +1,44 @@
+/**
+ * What an upgrade has changed beside LXD, put back: at its end, and where it came to none. The member's own revision tells which of both it
+ * is: the channel stays the new one only where the new LXD is. The store is opened first, whatever becomes of the rest.
+ */
+import type { CallOf } from '../../domain/plan/verb.ts';
+import { snapState } from '../texts/snapd.ts';
+import { FOLLOWS, TIDY_UP, UPGRADE } from '../texts/upgrade.ts';
+import { waitedMs } from '../timeouts.ts';
+import { waitText, type Body } from '../texts/build.ts';
+import type { Verb } from '../verb.ts';
+
+type Call = CallOf<'tidy-upgrade'>;
+
+export const tidyUpgrade: Verb<Call> = {
+  effect: 'idempotent',
+  timeoutMs: (call) => waitedMs(call) + SNAPD_MS,
+  believedEarly: true,
+  text,
+  look,
+};
+
+/** For the questions to snapd around the waiting. */
+const SNAPD_MS = 120_000;
+
+function text({ revision, waitS }: Call): Body {
+  return {
+    uses: ['state', 'ready', 'sql'],
+    body: `${snapState(revision)}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] || already
+tidy_up ${waitText(waitS)}
+rm -rf "$G" || failed reason=remove
+finish_done \${left# }
+`,
+  };
+}
+
+function look(): Body {
+  return {
+    uses: [],
+    body: `wanted=
+${UPGRADE}if [ -e "$G" ]; then finish 0 not-done; fi
+finish_done
+`,
+  };
+}

@@ -1,0 +1,38 @@
+/** What a refusal says in its heading: what is not done, and with what. */
+export type NotDone =
+  | 'abort'
+  | 'approve'
+  | 'reject'
+  | 'resume'
+  | 'wait'
+  | 'undo'
+  | 'recover'
+  | 'upgrade'
+  | 'plan'
+  | 'open-incident'
+  | 'change'
+  | 'change-watch';
+
+const ACTS: Readonly<Record<NotDone, string>> = {
+  abort: 'Not aborting',
+  approve: 'Not approving',
+  reject: 'Not rejecting',
+  resume: 'Not resuming',
+  wait: 'Not waiting for',
+  undo: 'Not undoing',
+  recover: 'Not recovering',
+  upgrade: 'Not upgrading',
+  plan: 'Not planned for',
+  'open-incident': 'Not opening an incident on',
+  change: 'Not changing',
+  'change-watch': 'Not changing the watch of',
+};
+
+export function notDone(act: NotDone, about: string): string {
+  return `${ACTS[act]} ${about}`;
+}
+
+/** Refused before its command began. */
+export function notDoing(command: string, cluster: string | null): string {
+  return cluster === null ? `Not doing ${command}` : `Not doing ${command} on ${cluster}`;
+}

@@ -1,0 +1,100 @@
+/** What the console says before and after a conversation, and the rehearsal that it opens. */
+import type { Advice } from '../advice.ts';
+import { didYouMean } from '../answers/lines.ts';
+
+interface Greeted {
+  readonly version: string;
+  readonly clusters: readonly string[];
+  /** Who types. */
+  readonly name: string;
+}
+
+/** `scenario`: of a rehearsal; null for real clusters. */
+export function greetingWords({ version, clusters, name }: Greeted, scenario: string | null): string {
+  const names = clusters.join(', ');
+  return scenario === null
+    ? `Lockstep ${version}, clusters: ${names}. You are ${name}.`
+    : `Lockstep ${version}, REHEARSAL "${scenario}": cluster ${names} is simulated on this machine, NOT production. ` +
+        `You are ${name}. Try "status"; "/as alice" may operate, "/as bob" may approve.`;
+}
+
+export function attachedWords({ version, clusters, name }: Greeted, pid: number): string {
+  return `Attached to the running Lockstep ${version} (process ${pid}), clusters: ${clusters.join(', ')}. You are ${name}.`;
+}
+
+export function helpHintWords(): string {
+  return '"help" lists the commands.';
+}
+
+/** What becomes of a run when the console ends. `service`: it is attached to one. */
+export function afterwardsWords(of: 'own' | 'service'): string {
+  return of === 'own'
+    ? 'A run that is under way finishes its step first, and goes on at the next start.'
+    : 'The service stays, and a run that is under way goes on.';
+}
+
+export function askedToEndWords(of: 'own' | 'service'): string {
+  return of === 'own'
+    ? 'asked to end; what is under way finishes its step, and goes on at the next start.'
+    : 'asked to end; the service stays, and what is under way goes on.';
+}
+
+export function serviceEndedWords(): string {
+  return 'the service has ended. What was under way is on record, and goes on at its next start.';
+}
+
+export function lostAnswersAdvice(reason: string): Advice {
+  return {
+    text: `answers could not be written to standard output (${reason}).`,
+    next: 'make room there, then type "status" and "runs" again.',
+  };
+}
+
+export const OPENING_FAULTS = {
+  both: (): Advice => ({
+    text: '--scenario belongs to the rehearsal, --config to real clusters.',
+    next: 'Leave out --config to open the rehearsal, or --scenario to open your clusters.',
+  }),
+  rehearsal: (reason: string): Advice => ({
+    text: `The rehearsal can’t be started: ${reason}.`,
+    next: 'Name your own clusters: lockstep console --config clusters.yaml',
+  }),
+  noScenario: (typed: string, near: string | null): Advice => ({
+    text: `There is no rehearsal scenario ${JSON.stringify(typed)}.${didYouMean(near)}`,
+    next: '"lockstep help rehearsal" lists them.',
+  }),
+  noDirectory: (path: string, reason: string): Advice => ({
+    text: `The data directory ${path} can’t be made (${reason}).`,
+    next: 'Name a directory that this user may write to, with --data DIR or LOCKSTEP_DATA.',
+  }),
+} as const;
+
+/** Below the problems of a configuration. */
+export function putRightWords(errors: number): string {
+  return `${errors === 1 ? 'this has' : `these ${errors} have`} to be put right first; nothing was connected.`;
+}
+
+export const REHEARSAL_FAULTS = {
+  incomplete: (usage: string): Advice => ({ text: 'A rehearsal needs a scenario and a directory.', next: usage }),
+  series: (typed: string): Advice => ({
+    text: `There is no series ${JSON.stringify(typed)}.`,
+    next: '--series 5.21 or --series 5.0',
+  }),
+  failed: (reason: string): Advice => ({
+    text: `The rehearsal can’t run: ${reason}.`,
+    next: 'Name another directory with --dir, or end the one that runs there.',
+  }),
+} as const;
+
+export function rehearsalRunsWords(scenario: string, config: string): string {
+  return `Rehearsal "${scenario}" runs, NOT production. Open it: lockstep console --config ${config}`;
+}
+
+/** At the end of the help. */
+export function clustersNote(clusters: readonly string[]): string {
+  return `Clusters: ${clusters.join(', ')}.`;
+}
+
+export function rehearsalNote(scenario: string): string {
+  return `This is the rehearsal "${scenario}", not production. Others: start again with --scenario NAME; "lockstep help rehearsal" lists them.`;
+}

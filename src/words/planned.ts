@@ -1,0 +1,45 @@
+/** The planner's answer as a person reads it. */
+import type { FindingKind } from '../domain/finding/finding.ts';
+import type { Alternative, Planned } from '../domain/plan/plan.ts';
+import type { Answer, Choice, Next } from '../domain/planner/answer.ts';
+import { commandWords } from '../domain/finding/way.ts';
+import { refusalNext } from './acts.ts';
+import { nextOf } from './findings/index.ts';
+import { refusalWords } from './refusals/index.ts';
+import { STRATEGY_WORDS } from './strategies.ts';
+
+export function plannedInWords(answer: Answer): Planned {
+  const alternatives = answer.alternatives.map(choiceWords);
+  if (answer.kind === 'plan') return { ...answer, alternatives };
+  const { cluster, reasons, next } = answer;
+  return {
+    kind: 'refusal',
+    refusal: {
+      cluster,
+      reasons: reasons.map(({ code, says }) => ({ code, text: refusalWords(says) })),
+      next: nextWords(next),
+    },
+    alternatives,
+  };
+}
+
+/** Their commands stand as `doctor` prints them. */
+const OF_DOCTOR: ReadonlySet<FindingKind> = new Set([
+  'host-key-changed',
+  'auth-failed',
+  'sudo-refused',
+  'member-unreachable',
+]);
+
+function nextWords({ way, isFound }: Next): string {
+  const { act, command } = way;
+  if ('kind' in act) return nextOf({ way }, OF_DOCTOR.has(act.kind) ? '' : '/lxd ');
+  if (isFound) return nextOf({ way }, '/lxd ');
+  return refusalNext(act, command === null ? '' : `/lxd ${commandWords(command)}`);
+}
+
+function choiceWords({ strategy, against }: Choice): Alternative {
+  return against === null
+    ? { strategy, possible: true, why: STRATEGY_WORDS[strategy].why }
+    : { strategy, possible: false, why: refusalWords(against) };
+}

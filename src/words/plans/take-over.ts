@@ -1,0 +1,29 @@
+/** Whom a plan takes the cluster over from. */
+import { deadlineWords } from '../markers.ts';
+import type { TakenOver, TraceCode } from '../../domain/plan/take-over.ts';
+
+const TRACES: Readonly<Record<TraceCode, string>> = {
+  backup: 'a backup',
+  'patch-unread': 'an unread patch file',
+  'patch-taken': 'a patch that LXD has taken',
+  hold: 'a hold on refreshes',
+};
+
+/** Who, since and until when; what it had planned; what is found of it; what becomes of it. */
+export function takeOverWords(holder: TakenOver): string {
+  const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
+  const from = since === null ? '' : ` since ${deadlineWords(since)}`;
+  // A plan from before has them in words.
+  const found = traces.map((one) =>
+    typeof one === 'string' ? one : `${TRACES[one.what]} on ${one.members.join(', ')}`,
+  );
+  return [
+    `${installation} holds ${members.join(', ')}${from} until ${deadlineWords(until)}, for its run ${run} (asked for by ${by}).`,
+    planned === null ? 'What that run had planned is not known.' : `That run had planned ${planned}.`,
+    `Found of it: ${found.length === 0 ? 'nothing' : found.join('; ')}.`,
+    ...(healingS === null
+      ? []
+      : [`It was to put cluster.healing_threshold back to ${healingS} s; check that once every member serves.`]),
+    `An unread patch file of it is removed. Should ${installation} come back, it stops before its next step.`,
+  ].join(' ');
+}

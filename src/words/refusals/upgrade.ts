@@ -1,0 +1,24 @@
+/** Reasons against an upgrade. */
+import type { UpgradeRefusals } from '../../domain/says/refusals/upgrade.ts';
+import { listAll, verb } from '../grammar.ts';
+import type { RefusalWords } from './types.ts';
+
+export const UPGRADE_REFUSALS: RefusalWords<keyof UpgradeRefusals> = {
+  'not-staged': ({ members }) => `The new LXD is not staged on ${listAll(members)} yet.`,
+  'staged-differs': ({ members }) =>
+    `What is staged on ${listAll(members)} is not the same: members of one architecture must have one file.`,
+  'base-missing': ({ members, base }) =>
+    `The new LXD needs ${base}, which is not installed on ${listAll(members)}: sudo snap install ${base} there.`,
+  'snapd-too-old': ({ members, wanted }) =>
+    `The new LXD needs snapd ${wanted}, and snapd on ${listAll(members)} is older: sudo snap refresh snapd there.`,
+  'local-buckets': ({ buckets, version }) =>
+    `The cluster has ${buckets} storage ${verb(buckets, 'bucket', 'buckets')} on its members' disks, and LXD ${version} does not start with any: move ${verb(buckets, 'it', 'them')} first.`,
+  'certificate-expired': ({ members }) =>
+    `The cluster's certificate has expired, as ${listAll(members)} ${verb(members.length, 'has', 'have')} it: after a restart no member would reach another.`,
+  'not-up': ({ members }) =>
+    `LXD on ${listAll(members)} neither serves nor waits for the others: an upgrade begins with a cluster that is up.`,
+  'tracks-skipped': ({ from, to, between }) =>
+    `From ${from} to ${to} leads the way by ${listAll(between)}: LXD is upgraded one track at a time.`,
+  'cannot-go-lower': ({ from, to }) =>
+    `${to} is lower than ${from}, and LXD supports going lower only inside one LTS track.`,
+};

@@ -1,0 +1,68 @@
+/** Why a host could not be reached, or a connection ended. `label`: `m1 (10.0.0.1:22)`. `said`: the system's or the host's own words. */
+
+/** OpenSSH 9.8 and later: PerSourcePenalties, for the whole address. */
+const PENALTY =
+  'something else may listen there, or the host refuses this address for a moment after failed logins: wait a minute';
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export const CONNECT_FAULTS = {
+  refused: ({ host, port }: Address) => `connection to ${host}:${port} refused: nothing listens there`,
+  name: ({ host }: Address, code: string) => `the name ${host} can't be resolved (${code})`,
+  route: ({ host, port }: Address, code: string) => `no route to ${host}:${port} (${code})`,
+  silent: ({ host, port }: Address) => `no answer from ${host}:${port} (ETIMEDOUT)`,
+  failed: ({ host, port }: Address, said: string) => `connection to ${host}:${port} failed (${said})`,
+  within: (who: string, ms: number) => `${who} within ${ms} ms`,
+  noAnswer: (label: string) => `no answer from ${label}`,
+  noHandshake: (label: string) => `no answer to the SSH handshake from ${label}`,
+  closedBefore: (label: string) => `${label} closed the connection before the handshake; ${PENALTY}`,
+  closedEarly: (label: string) => `${label} closed the connection before the login was complete`,
+  /** `isEarly`: before anything was said. `label`: null where it stands beside. */
+  handshake: (label: string | null, said: string, isEarly: boolean) =>
+    `the SSH handshake${label === null ? '' : ` with ${label}`} failed (${said})${isEarly ? `; ${PENALTY}` : ''}`,
+  closedDuring: () => `the connection was closed during the SSH handshake; ${PENALTY}`,
+  noKey: () => 'the host presented no key',
+  noKeyType: (label: string) => `${label} offers no host key of a type that Lockstep can verify`,
+} as const;
+
+export const JUMP_FAULTS = {
+  label: ({ host, port }: Address) => `the jump host ${host}:${port}`,
+  form: (text: string) => `not a jump host: ${JSON.stringify(text)} (want [user@]host[:port])`,
+  port: (text: string) => `not a port in the jump host: ${JSON.stringify(text)}`,
+  late: (jump: string, to: Address) => `the jump host ${jump} did not reach ${to.host}:${to.port} in time`,
+  failed: (jump: string, to: Address, said: string) =>
+    `the jump host ${jump} can't reach ${to.host}:${to.port} (${said})`,
+} as const;
+
+/** How a connection ended. */
+const LOSSES = {
+  closed: 'the connection was closed',
+  ended: 'the server ended the connection',
+  ours: 'closed by Lockstep',
+  stopping: 'Lockstep is closing its connections',
+  reset: 'the connection was reset',
+  keepalive: 'the server stopped answering (keepalive)',
+  'no-exit': 'the channel was closed without an exit status',
+  'not-sent': 'the connection was lost before the command was sent',
+  starting: 'the connection was lost while the command was starting',
+} as const;
+
+export function lossWords(loss: keyof typeof LOSSES): string {
+  return LOSSES[loss];
+}
+
+export function connectionFailedWords(said: string): string {
+  return `the connection failed (${said})`;
+}
+
+export function notStartedWords(said: string): string {
+  return `the server did not start the command (${said})`;
+}
+
+/** A login shell that is none ends without a word, and so does a text that was announced longer than what arrived. */
+export function nothingRanWords(): string {
+  return 'nothing ran: the login user has no shell, or one of its login files reads standard input';
+}

@@ -1,0 +1,209 @@
+/** What stands on the screen while cards change, a person types, and the window changes its size. */
+import { Writable } from 'node:stream';
+import { describe, expect, test, vi } from 'vitest';
+import { createConsoleChat, type ConsoleChat } from '../../../src/adapters/console/chat.ts';
+import { createOutput } from '../../../src/adapters/console/output.ts';
+import type { Layout } from '../../../src/adapters/console/render.ts';
+import { createScreen, type Screen } from '../../../src/adapters/console/screen.ts';
+import { PLAIN } from '../../../src/adapters/console/style.ts';
+import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
+import { heading, message, text } from '../../../src/chat/build.ts';
+import type { PlanData } from '../../../src/domain/data.ts';
+import type { RunState } from '../../../src/domain/run/run.ts';
+import type { Rendered } from '../../../src/ports/chat.ts';
+import { Emulator } from './support/emulator.ts';
+
+interface Window {
+  readonly terminal: Emulator;
+  readonly stream: Writable;
+  readonly resize: (columns: number, rows: number) => void;
+}
+
+function openWindow(columns: number, rows: number): Window {
+  const terminal = new Emulator(columns, rows);
+  const write = (chunk: Buffer, _encoding: string, done: () => void): void => {
+    terminal.write(chunk.toString());
+    done();
+  };
+  const stream = Object.assign(new Writable({ write }), { columns, rows });
+  return {
+    terminal,
+    stream,
+    resize(width, height) {
+      terminal.resize(width, height);
+      Object.assign(stream, { columns: width, rows: height });
+    },
+  };
+}
+
+/** A prompt with what was typed behind it, drawn as readline does it. */
+function typeOn({ stream, terminal }: Window, screen: Screen, line: string): void {
+  const rowsAbove = (): number => Math.floor(line.length / terminal.columns);
+  screen.typing({ rowsAbove, draw: () => stream.write(line) });
+}
+
+const card =
+  (...lines: readonly string[]): (() => readonly string[]) =>
+  () =>
+    lines;
+
+describe('a card that still changes', () => {
+  test('is drawn where it stands, below what was said and above what is typed', () => {
+    const window = openWindow(44, 10);
+    const screen = createScreen(window.stream);
+    typeOn(window, screen, 'bob> sta');
+    screen.print('said before');
+    screen.live('run', card('🔵 prod: step 1 of 3', '▓░░'));
+    screen.live('run', card('🔵 prod: step 2 of 3', '▓▓░'));
+    screen.print('said meanwhile');
+    expect(window.terminal.everything).toBe('said before\nsaid meanwhile\n🔵 prod: step 2 of 3\n▓▓░\nbob> sta');
+    expect(window.terminal.cursor).toEqual({ x: 8, y: 4 });
+    screen.print('🟢 prod: done', 'run');
+    expect(window.terminal.everything).toBe('said before\nsaid meanwhile\n🟢 prod: done\nbob> sta');
+  });
+
+  test('leaves a typed line whole that takes several rows', () => {
+    const window = openWindow(20, 10);
+    const screen = createScreen(window.stream);
+    typeOn(window, screen, `bob> ${'x'.repeat(40)}`);
+    for (const step of ['one', 'two', 'three']) screen.live('run', card(step));
+    expect(window.terminal.everything).toBe(`three\nbob> ${'x'.repeat(15)}\n${'x'.repeat(20)}\n${'x'.repeat(5)}`);
+  });
+
+  test('that is taller than the window is cut, and what was said stays in the history once', () => {
+    const window = openWindow(44, 6);
+    const screen = createScreen(window.stream);
+    typeOn(window, screen, 'bob> ');
+    screen.print('said before');
+    const tall = Array.from({ length: 20 }, (_, index) => `line ${index}`);
+    for (const turn of ['first', 'second', 'third']) screen.live('run', card(turn, ...tall));
+    expect(window.terminal.everything).toBe('said before\nthird\nline 0\n┊ … 18 more lines\nline 19\nbob>');
+    screen.print(['the end', ...tall].join('\n'), 'run');
+    expect(window.terminal.everything).toBe(['said before', 'the end', ...tall, 'bob>'].join('\n'));
+  });
+
+  test('stays whole when the window gets smaller and larger', () => {
+    const window = openWindow(80, 12);
+    const screen = createScreen(window.stream);
+    typeOn(window, screen, 'bob> ');
+    screen.print('said before');
+    const long = 'a line that is just about as wide as a phone';
+    screen.live('run', card('step 1', long));
+    for (const [columns, rows] of [
+      [60, 12],
+      [100, 5],
+      [44, 12],
+    ] as const) {
+      window.resize(columns, rows);
+      screen.live('run', card(`${columns} columns`, long));
+      expect(window.terminal.everything).toBe(`said before\n${columns} columns\n${long}\nbob>`);
+    }
+    // Too narrow for what stood there: it was broken into more rows, so it is left alone.
+    window.resize(30, 12);
+    screen.live('run', card('step 5'));
+    expect(window.terminal.everything).toBe(
+      `said before\n44 columns\n${long.slice(0, 30)}\n${long.slice(30)}\nstep 5\nbob>`,
+    );
+  });
+
+  test('is out of the way while something else breaks the line', () => {
+    const window = openWindow(44, 10);
+    const screen = createScreen(window.stream);
+    typeOn(window, screen, 'bob> status');
+    screen.live('run', card('step 1'));
+    screen.lift();
+    window.stream.write('\n');
+    typeOn(window, screen, 'bob> ');
+    expect(window.terminal.everything).toBe('bob> status\nstep 1\nbob>');
+  });
+});
+
+const PLAN: PlanData = {
+  kind: 'plan',
+  run: 'r1',
+  cluster: 'prod',
+  strategy: 'sql-live',
+  digest: 'd',
+  expiresAt: null,
+  recommended: true,
+  alternatives: [],
+  steps: [],
+  starts: null,
+};
+
+describe('cards of a run on a screen', () => {
+  function runCard(state: RunState, words: string): Rendered {
+    const about = { kind: 'run', run: 'r1', cluster: 'prod', strategy: 'sql-live' } as const;
+    const data = { ...about, state, startsAt: null, steps: [] } as const;
+    const interim = state === 'running' ? ({ interim: true } as const) : {};
+    return { message: message(words, 'info', [heading(words)]), data, ...interim };
+  }
+
+  const incident = (words: string): Rendered => ({ message: message(words, 'danger', [heading(words)]), data: null });
+  const PLANNED: Rendered = { message: message('a plan', 'info', [heading('a plan')]), data: PLAN };
+
+  function openChat(columns: number, rows: number): { readonly window: Window; readonly chat: ConsoleChat } {
+    const window = openWindow(columns, rows);
+    const output = createOutput(window.stream, true);
+    const clock = { nowMs: () => Date.now() };
+    const layout = (): Layout => ({ width: window.terminal.columns, style: PLAIN });
+    return { window, chat: createConsoleChat({ output, clock, json: false, layout }) };
+  }
+
+  test('an edit takes no new line, milestones neither, and the end stays', async () => {
+    const { window, chat } = openChat(80, 24);
+    await chat.post(CONSOLE_ADDRESS, incident('an incident'), 'incident');
+    await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, PLANNED, 'card');
+    await chat.edit(CONSOLE_ADDRESS, 'incident', incident('about to start'));
+    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('approved', 'approved'));
+    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('running', 'step 1 of 2'));
+    const milestone = {
+      message: message('1 of 2 done', 'info', [text('1 of 2 done')]),
+      data: null,
+      interim: true,
+    } as const;
+    await chat.edit(CONSOLE_ADDRESS, 'incident', incident('under way'));
+    await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, milestone, 'milestone');
+    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('running', 'step 2 of 2'));
+    expect(window.terminal.everything).toBe('\n● a plan\n\n● step 2 of 2');
+    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'in step again'));
+    await chat.edit(CONSOLE_ADDRESS, 'incident', incident('mitigated'));
+    await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, milestone, 'last milestone');
+    expect(window.terminal.everything).toBe('\n● a plan\n\n● in step again');
+  });
+
+  test('an incident gives way to its plan, and stays when something else is said', async () => {
+    const { window, chat } = openChat(80, 24);
+    await chat.post(CONSOLE_ADDRESS, incident('first'), 'i1');
+    await chat.post(CONSOLE_ADDRESS, incident('second'), 'i2');
+    expect(window.terminal.everything).toBe('\n● first\n\n● second');
+    await chat.post({ ...CONSOLE_ADDRESS, thread: 'i2' }, PLANNED, 'card');
+    expect(window.terminal.everything).toBe('\n● first\n\n● a plan');
+  });
+
+  test('an incident stands there once when the window has become narrower than its card', async () => {
+    const { window, chat } = openChat(80, 24);
+    await chat.post(CONSOLE_ADDRESS, incident('a trouble with a long name'), 'i1');
+    window.resize(20, 24);
+    await chat.post(CONSOLE_ADDRESS, incident('next'), 'i2');
+    expect(window.terminal.everything).toBe('\n● a trouble with a l\nong name\n\n● next');
+  });
+
+  test('the time of a run counts on while nothing is said', async () => {
+    vi.useFakeTimers();
+    try {
+      const { window, chat } = openChat(80, 24);
+      const running = runCard('running', 'step 1 of 2');
+      const since = { kind: 'plain', text: '1 s', since: Date.now() } as const;
+      const blocks = [...running.message.blocks, text('░░░  ', since, ' · Approved by Ben')];
+      await chat.post(CONSOLE_ADDRESS, PLANNED, 'card');
+      await chat.edit(CONSOLE_ADDRESS, 'card', { ...running, message: { ...running.message, blocks } });
+      await vi.advanceTimersByTimeAsync(7_000);
+      expect(window.terminal.everything).toBe('\n● a plan\n\n● step 1 of 2\n  ░░░  7 s · Approved by Ben');
+      await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'in step again'));
+      expect(vi.getTimerCount()).toBe(0);
+    } finally {
+      vi.useRealTimers();
+    }
+  });
+});

@@ -1,0 +1,265 @@
+/** The beginning of a timeline in a file of its own: what goes, what stays, and that both are proven as one was. */
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { judgeArchives, readArchive, type Archive } from '../../../src/adapters/sqlite/archive-file.ts';
+import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
+import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
+import { requireClusterName, requireIncidentId, requireRunId } from '../../../src/domain/base/ids.ts';
+import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../contract/store-fixtures.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+
+const FIXTURE = fileURLToPath(new URL('../../fixtures/data/format-6', import.meta.url));
+const DAY = 86_400_000;
+const LATE = T0 + 500 * DAY;
+
+let folder: TemporaryDirectory;
+let isOpen: SqliteStore[];
+const file = (name: string): string => join(folder.path, name);
+const archives = (): readonly string[] => (existsSync(file('archive')) ? readdirSync(file('archive')).toSorted() : []);
+
+beforeEach(() => {
+  folder = makeTemporaryDirectory();
+  isOpen = [];
+});
+afterEach(async () => {
+  for (const store of isOpen) await store.close();
+  folder.remove();
+});
+
+function open(): SqliteStore {
+  const opened = openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => LATE }, lockWaitMs: 0 });
+  if (!opened.ok) throw new Error(opened.error.text);
+  isOpen.push(opened.value);
+  return opened.value;
+}
+
+/** All that is older than that moment. */
+const archive = (store: SqliteStore, before: number) => store.archive({ before, due: before, now: before });
+
+async function requireWhole(name: string): Promise<Archive> {
+  const read = await readArchive(file(`archive/${name}`));
+  if (read.kind !== 'whole') throw new Error(JSON.stringify(read));
+  return read.archive;
+}
+
+async function endRun(store: SqliteStore, id: typeof RUN_A, at: number): Promise<void> {
+  const entries = [anEntry(`ended ${id}`, { run: id, kind: 'run-ended' })];
+  await store.changeState({ run: id, from: ['awaiting-approval'], to: 'aborted', at, explanation: null, entries });
+}
+
+describe('a recovery of long ago', () => {
+  beforeEach(() => {
+    writeFileSync(file('lockstep.db'), gunzipSync(readFileSync(join(FIXTURE, 'lockstep.db.gz'))));
+    copyFileSync(join(FIXTURE, 'timeline-head.json'), file('timeline-head.json'));
+  });
+
+  test('goes into a file with all that belongs to it, and the chain is proven over both', async () => {
+    const store = open();
+    const entries = await store.listTimeline({});
+    const [run] = await store.listRuns({});
+    const [incident] = await store.listIncidents({});
+    const counts = store.countRuns();
+    await store.changeIncident({
+      incident: incident!.id,
+      change: { kind: 'resolve', summary: null },
+      moment: { at: T0, by: 'a' },
+    });
+    const [resolved] = await store.listIncidents({});
+    const far = Date.parse('2100-01-01');
+    const outcome = await store.archive({ before: far, due: far, now: far });
+    const last = entries.length + 1;
+    expect(outcome).toMatchObject({ kind: 'archived', archived: { first: 1, last } });
+    const name = `timeline-1-${last}.jsonl.gz`;
+    expect(archives()).toEqual([name]);
+    const archived = await requireWhole(name);
+    expect(archived.entries.slice(0, -1)).toEqual(entries);
+    expect(archived).toMatchObject({ runs: [run], incidents: [resolved] });
+    // What is left tells where the rest is.
+    const [note, ...others] = await store.listTimeline({});
+    expect([note?.sequence, others]).toEqual([last + 1, []]);
+    expect(note?.text).toContain(name);
+    expect([await store.listRuns({}), await store.listIncidents({}), await store.pendingCards()]).toEqual([[], [], 0]);
+    expect(store.countRuns()).toEqual(counts);
+    await store.close();
+    const db = openDatabase(file('lockstep.db'));
+    const facts = db.prepare<[], string>('SELECT key FROM meta').pluck().all();
+    db.close();
+    expect(facts.filter((key) => key.includes(run!.id))).toEqual([]);
+
+    const again = open();
+    expect(again.checkHead()).toEqual({ ok: true });
+    expect(again.auditVerify()).toMatchObject({ ok: true, head: { sequence: last + 1 } });
+    const expected = entries[3]!.hash;
+    expect(await judgeArchives(file('archive'), archived.last, expected)).toEqual({
+      kind: 'whole',
+      files: 1,
+      hasExpected: true,
+    });
+  });
+});
+
+test('of what is open nothing goes, nor anything that came after it began', async () => {
+  const store = open();
+  await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
+  await store.draftRun(aDraft());
+  await store.appendTimeline([anEntry('four')], T0);
+  expect(await archive(store, T0)).toMatchObject({ kind: 'archived', archived: { first: 1, last: 2 } });
+  expect(await archive(store, T0)).toEqual({ kind: 'nothing' });
+  expect(await store.findRun(RUN_A)).toEqual(aRun());
+  await endRun(store, RUN_A, T0 + DAY);
+  expect(await archive(store, T0 + DAY - 1)).toEqual({ kind: 'nothing' });
+  // Its end was recorded a day later than the rest.
+  expect(await archive(store, T0 + 2 * DAY)).toMatchObject({ kind: 'archived', archived: { first: 3, last: 6 } });
+  expect(await store.findRun(RUN_A)).toBeNull();
+  expect(store.auditVerify()).toMatchObject({ ok: true });
+  const last = { ...(await requireWhole('timeline-3-6.jsonl.gz')).last };
+  expect(await judgeArchives(file('archive'), last)).toMatchObject({ kind: 'whole', files: 2 });
+});
+
+test('not before it is due', async () => {
+  const store = open();
+  await store.appendTimeline([anEntry('one')], T0);
+  expect(await store.archive({ before: LATE, due: T0 - 1, now: LATE })).toEqual({ kind: 'nothing' });
+  expect(archives()).toEqual([]);
+});
+
+/** Two clusters whose runs, incidents and notes come in any order, each a day after the other. */
+test('whatever happened in between, each run and incident is in one place, and both places are whole', async () => {
+  const step = fc.constantFrom('note', 'open', 'resolve', 'draft', 'end', 'correct');
+  const day = fc.record({ step, cluster: fc.constantFrom('prod', 'other') });
+  await fc.assert(
+    fc.asyncProperty(fc.array(day, { minLength: 1, maxLength: 25 }), fc.nat(30), async (days, cutoff) => {
+      for (const name of readdirSync(folder.path)) rmSync(file(name), { recursive: true });
+      const store = open();
+      for (const [index, { step: what, cluster: named }] of days.entries()) {
+        const cluster = requireClusterName(named);
+        const at = T0 + index * DAY;
+        const active = await store.findActiveRun(cluster);
+        const incident = await store.findOpenIncident(cluster);
+        if (what === 'draft' && active === null) {
+          const id = requireRunId(`r${String(index).padStart(6, '0')}`);
+          await store.draftRun(
+            aDraft(aRun({ id, cluster, createdAt: at }), { entries: [anEntry(id, { run: id, cluster })] }),
+          );
+        } else if (what === 'end' && active !== null) {
+          await endRun(store, active.id, at);
+        } else if (what === 'open' && incident === null) {
+          const id = requireIncidentId(`i${String(index).padStart(6, '0')}`);
+          const place = { platform: 'console', channel: 'here', thread: null } as const;
+          const opened = { at, by: 'alice' };
+          await store.openIncident({
+            incident: { id, cluster, title: 'x', severity: 'minor', origin: 'person', place, opened },
+            graceMs: 0,
+            card: { id: `card-${id}`, address: ADDRESS },
+          });
+        } else if (what === 'resolve' && incident !== null) {
+          const moment = { at, by: 'alice' };
+          await store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary: null }, moment });
+        } else {
+          const corrects = what === 'correct' && index > 3 ? { corrects: 2 } : {};
+          await store.appendTimeline([anEntry(`day ${index}`, { cluster, ...corrects })], at);
+        }
+      }
+      const before = {
+        entries: await store.listTimeline({}),
+        runs: await store.listRuns({}),
+        incidents: await store.listIncidents({}),
+      };
+      const outcome = await archive(store, T0 + cutoff * DAY);
+      expect(store.auditVerify()).toMatchObject({ ok: true });
+      expect(store.checkHead()).toEqual({ ok: true });
+      const left = {
+        entries: await store.listTimeline({}),
+        runs: await store.listRuns({}),
+        incidents: await store.listIncidents({}),
+      };
+      if (outcome.kind !== 'archived') {
+        expect(left).toEqual(before);
+        await store.close();
+        return;
+      }
+      const gone = await requireWhole(archives()[0]!);
+      expect([...gone.entries, ...left.entries.slice(0, -1)]).toEqual(before.entries);
+      expect(new Set([...gone.runs, ...left.runs])).toEqual(new Set(before.runs));
+      expect(new Set([...gone.incidents, ...left.incidents])).toEqual(new Set(before.incidents));
+      const ids = (entries: typeof left.entries) => new Set(entries.flatMap(({ run, incident }) => [run, incident]));
+      const torn = [...ids(gone.entries)].filter((id) => id !== null && ids(left.entries).has(id));
+      expect(torn).toEqual([]);
+      expect(gone.runs.every(({ endedAt }) => endedAt !== null && endedAt <= T0 + cutoff * DAY)).toBe(true);
+      expect(gone.incidents.every(({ resolved }) => resolved !== null)).toBe(true);
+      await store.close();
+    }),
+    { numRuns: 40 },
+  );
+});
+
+describe('what somebody changed', () => {
+  async function archived(): Promise<SqliteStore> {
+    const store = open();
+    await store.appendTimeline(
+      ['one', 'two', 'three'].map((text) => anEntry(text)),
+      T0,
+    );
+    await store.appendTimeline([anEntry('of yesterday')], LATE - DAY);
+    await archive(store, T0 + DAY);
+    return store;
+  }
+
+  test('in the timeline before is not archived', async () => {
+    await open().appendTimeline(
+      ['one', 'two', 'three'].map((text) => anEntry(text)),
+      T0,
+    );
+    await isOpen.pop()?.close();
+    tamper(`UPDATE timeline SET text = 'changed' WHERE sequence = 2`);
+    const store = open();
+    expect(await archive(store, LATE)).toEqual({ kind: 'broken', sequence: 2 });
+    expect([archives(), await store.countTimeline({})]).toEqual([[], 3]);
+  });
+
+  test('in the file shows', async () => {
+    await archived();
+    const path = file('archive/timeline-1-3.jsonl.gz');
+    const text = gunzipSync(readFileSync(path)).toString();
+    writeFileSync(path, text.replace('two', 'too'));
+    expect(await readArchive(path)).toMatchObject({ kind: 'unreadable' });
+    const { gzipSync } = await import('node:zlib');
+    writeFileSync(path, gzipSync(text.replace('two', 'too')));
+    expect(await readArchive(path)).toEqual({ kind: 'changed', sequence: 2 });
+    writeFileSync(path, gzipSync(text.split('\n').slice(0, -2).join('\n')));
+    expect(await readArchive(path)).toEqual({ kind: 'changed', sequence: 3 });
+    writeFileSync(path, gzipSync(text).subarray(0, -20));
+    expect(await readArchive(path)).toMatchObject({ kind: 'unreadable' });
+    rmSync(path);
+    expect(await readArchive(path)).toMatchObject({ kind: 'unreadable' });
+  });
+
+  test('by cutting more off the beginning shows, whatever the database says of it', async () => {
+    await (await archived()).close();
+    const audit = openAudit(folder.path);
+    if (!audit.ok) throw new Error(audit.error.text);
+    const [fourth] = audit.value.listTimeline({ limit: 2 });
+    audit.value.close();
+    tamper(`DELETE FROM timeline WHERE sequence = 4;
+      UPDATE meta SET value = '{"sequence":4,"hash":"${fourth!.hash}"}' WHERE key = 'archived'`);
+    expect(open().auditVerify()).toEqual({ ok: false, sequence: 5, reason: 'gap' });
+  });
+
+  test('can still not be deleted through the database of a running Lockstep', async () => {
+    await archived();
+    const db = openDatabase(file('lockstep.db'));
+    expect(() => db.exec('DELETE FROM timeline WHERE sequence = 4')).toThrow('append-only');
+    db.close();
+  });
+
+  function tamper(sql: string): void {
+    const db = openDatabase(file('lockstep.db'));
+    db.exec(`DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; ${sql}`);
+    db.close();
+  }
+});

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { calledToApprove, calledToIncident } from '../../src/app/run/called.ts';
+
+const cluster = {
+  notify: ['slack:group:S1'],
+  people: [['slack:U1', 'discord:1']],
+};
+
+test('an incident calls whom the configuration names, and nobody without it', () => {
+  expect(calledToIncident(cluster)).toEqual(['slack:group:S1']);
+  expect(calledToIncident({})).toEqual([]);
+  expect(calledToIncident(undefined)).toEqual([]);
+});
+
+test('a plan calls its approvers, but not who asked for it, nor everybody, nor a name on the console', () => {
+  const approvers = ['*', 'console:bob', 'slack:U1', 'discord:1', 'slack:U2', 'discord:role:7'];
+  expect(calledToApprove(cluster, { requestedBy: 'slack:U1' }, { approvers })).toEqual(['slack:U2', 'discord:role:7']);
+});
+
+test('a long list of names calls the first ten', () => {
+  const approvers = Array.from({ length: 40 }, (_, n) => `slack:U${n}`);
+  expect(calledToApprove(cluster, { requestedBy: 'console:ada' }, { approvers })).toHaveLength(10);
+});

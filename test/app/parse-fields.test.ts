@@ -1,0 +1,86 @@
+/** What a platform hands over field by field: each value is that value or a refusal, and a text is kept as it was typed. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { COMMANDS } from '../../commands/index.ts';
+import { parseFields, type Fields } from '../../src/app/line/parse-fields.ts';
+import type { Command, Param } from '../../src/app/call/registry.ts';
+import { assertNever } from '../../src/domain/base/assert-never.ts';
+
+function read(command: string, fields: Fields) {
+  return parseFields(command, fields, COMMANDS, ['prod', 'lab']);
+}
+
+function valueFor({ type }: Param): fc.Arbitrary<string | number | boolean> {
+  switch (type.kind) {
+    case 'flag':
+      return fc.boolean();
+    case 'int':
+      return fc.integer({ min: type.min, max: type.max });
+    case 'enum':
+      return fc.constantFrom(...type.values);
+    case 'cluster':
+      return fc.constant('prod');
+    case 'run':
+      return fc.constant('r4k2x9a');
+    case 'command':
+      return fc.constant('status');
+    case 'duration':
+      return fc.constant(60_000);
+    case 'moment':
+      return fc.constantFrom('tue 02:00', ...type.or);
+    case 'incident':
+      return fc.constant('i4k2x9a');
+    case 'text':
+      return fc.string({ unit: 'grapheme', minLength: 1 }).filter((text) => text.trim() !== '');
+    default:
+      return assertNever(type);
+  }
+}
+
+const anyFields: fc.Arbitrary<readonly [Command, Fields]> = fc.constantFrom(...COMMANDS).chain((command) => {
+  const fields = Object.entries(command.params).map(
+    ([name, param]) => [name, param.required ? valueFor(param) : fc.option(valueFor(param))] as const,
+  );
+  return fc
+    .record(Object.fromEntries(fields))
+    .map((all) => [command, Object.fromEntries(Object.entries(all).filter(([, value]) => value !== null)) as Fields]);
+});
+
+describe('fields', () => {
+  test('become those very values, character for character', () => {
+    fc.assert(
+      fc.property(anyFields, ([command, fields]) => {
+        const asWritten = Object.entries(fields).map(([name, value]) => [name, value === 60_000 ? '1 min' : value]);
+        const nothing = Object.entries(command.params).map(([name, { type }]) => [
+          name,
+          type.kind === 'flag' ? false : null,
+        ]);
+        expect(read(command.name, Object.fromEntries(asWritten) as Fields)).toMatchObject({
+          ok: true,
+          value: { values: { ...(Object.fromEntries(nothing) as Fields), ...fields } },
+        });
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  test.each([
+    [{ run: 'r4k2x9a.' }, 'r4k2x9a'],
+    [{ run: ' "r4k2x9a " ' }, 'r4k2x9a'],
+    [{ run: '#R4K2X9A' }, 'r4k2x9a'],
+  ])('an id counts without the marks around it: %j', (fields, run) => {
+    expect(read('reject', fields)).toMatchObject({ ok: true, value: { values: { run, why: null } } });
+  });
+
+  test.each<[string, Fields, string]>([
+    ['reject', { run: 'the first one', why: 'late' }, 'bad-argument'],
+    ['reject', { run: 'r4k2x9a wrong cluster' }, 'bad-argument'],
+    ['incident', { act: 'resolve', incident: 'fixed' }, 'bad-argument'],
+    ['incident', { act: 'open', cluster: 'prdo' }, 'unknown-cluster'],
+    ['status', { cluster: 'prod; reboot' }, 'unknown-cluster'],
+    ['recover', { reason: 'late' }, 'missing-argument'],
+    ['gone', {}, 'unknown-command'],
+  ])('a value that is none is refused, never taken for the text beside it: %s %j', (command, fields, code) => {
+    expect(read(command, fields)).toMatchObject({ ok: false, error: { code } });
+  });
+});

@@ -1,0 +1,82 @@
+/** `recover … --at`: approved now, run then. */
+import { afterEach, expect, test } from 'vitest';
+import type { RunId } from '../../src/domain/base/ids.ts';
+import { aCluster, type ClusterOptions } from '../support/cluster.ts';
+import { downgradedAll } from '../support/planning.ts';
+import { createWorld, only, type World } from './world.ts';
+
+const NIGHT = { days: ['tue'], from: '01:00', to: '04:00', timezone: 'UTC' } as const;
+
+let world: World;
+afterEach(() => world.close());
+
+/** It is Monday, 2026-11-23, 04:40 UTC. */
+function open(cluster: ClusterOptions = {}): void {
+  world = createWorld({ observation: downgradedAll(), clusters: [aCluster(cluster)] });
+}
+
+test.each([
+  ['--at "tue 02:00"', '2026-11-24T02:00:00.000Z'],
+  ['--at tue 02:00 --reason "after the refresh"', '2026-11-24T02:00:00.000Z'],
+  ['--at 18:00', '2026-11-23T18:00:00.000Z'],
+  ['--at 90 min', '2026-11-23T06:10:00.000Z'],
+  ['--at "2026-11-24 03:00+01:00"', '2026-11-24T02:00:00.000Z'],
+])('%s is read as people write it', async (typed, startsAt) => {
+  open();
+  expect(only(await world.type('alice', `recover prod ${typed}`), 'plan')).toMatchObject({ startsAt });
+});
+
+test('its card says when, before and after the approval, and the way to call it off', async () => {
+  open({ changeWindow: NIGHT });
+  const asked = await world.type('alice', 'recover prod --at window');
+  const { run, startsAt } = only(asked, 'plan');
+  expect(startsAt).toBe('2026-11-24T01:00:00.000Z');
+  expect(JSON.stringify(asked)).toContain('Tue 2026-11-24 01:00Z');
+  const approved = (await world.type('bob', 'approve')).findLast(({ data }) => data?.kind === 'run');
+  expect(approved?.message.summary).toBe('prod: recovery approved, starts Tue 2026-11-24 01:00Z');
+  expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Call it off']);
+  const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
+  expect(refusal.reasons[0]?.text).toContain('is approved for Tue 2026-11-24 01:00Z');
+  expect(refusal.next).toContain(`/lxd abort ${run}`);
+  await world.type('alice', 'abort');
+  expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
+});
+
+test('outside of the change window it is refused when it is asked for', async () => {
+  open({ changeWindow: NIGHT });
+  const refusal = only(await world.type('alice', 'recover prod --at "tue 05:00"'), 'refusal');
+  expect(refusal.reasons).toEqual([
+    {
+      code: 'outside-change-window',
+      text: 'Tue 2026-11-24 05:00Z is outside of the change window. Cluster prod may only be changed tue from 01:00 to 04:00 (UTC).',
+    },
+  ]);
+  expect(refusal.next).toContain('--at window');
+  expect(await world.store.listRuns({})).toEqual([]);
+});
+
+test.each([
+  ['--at window', 'Cluster prod has no change window.'],
+  ['--at "2026-11-20 02:00"', 'Fri 2026-11-20 02:00Z is over.'],
+  ['--at "40 days"', 'more than 30 days ahead'],
+  ['--at soon', 'is neither a span of time nor a moment'],
+])('%s: a moment that is none says what would be one', async (typed, why) => {
+  open();
+  const problem = only(await world.type('alice', `recover prod ${typed}`), 'problem');
+  expect(problem.text).toContain(why);
+  expect(problem.next).toContain('--at "tue 02:00"');
+});
+
+test('nobody approves for a moment that is over', async () => {
+  open();
+  const { expiresAt } = only(await world.type('alice', 'recover prod --at 5m'), 'plan');
+  expect(expiresAt).toBe('2026-11-23T04:45:00.000Z');
+});
+
+test('the way from a dry run keeps its moment', async () => {
+  open();
+  const lines = await world.type('alice', 'recover prod --at "tue 02:00" --dry-run');
+  expect(JSON.stringify(lines)).toContain(String.raw`--at \"Tue 2026-11-24 02:00Z\"`);
+  const again = only(await world.type('alice', 'recover prod --at "Tue 2026-11-24 02:00Z"'), 'plan');
+  expect(again.startsAt).toBe('2026-11-24T02:00:00.000Z');
+});

@@ -1,0 +1,77 @@
+/** Taking a cluster over from an installation of Lockstep whose host is gone: the refusal that names the way, the card, who may approve. */
+import { afterEach, expect, test } from 'vitest';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import { patchMark } from '../../src/domain/base/ids.ts';
+import { aCluster } from '../support/cluster.ts';
+import { THEIR_MARKER } from '../support/observation.ts';
+import { downgradedAll } from '../support/planning.ts';
+import { createWorld, only, type World } from './world.ts';
+
+let world: World;
+afterEach(() => world.close());
+
+/** Their run had written its file on m1 when its host burnt down. */
+function held(): ClusterObservation {
+  const observation = downgradedAll();
+  return {
+    ...observation,
+    members: observation.members.map((member, index) => {
+      const { facts } = member;
+      if (facts === null || facts.leftovers === null) throw new Error('no facts');
+      const file = `${patchMark(THEIR_MARKER.run as never)}\nUPDATE nodes SET api_extensions=387;\n`;
+      const leftovers = index === 0 ? { ...facts.leftovers, patchGlobal: file } : facts.leftovers;
+      return { ...member, facts: { ...facts, marker: THEIR_MARKER, leftovers } };
+    }),
+  };
+}
+
+function open(observation = held()): void {
+  const clusters = [aCluster({ approvals: { breakGlass: ['console:carol'] } })];
+  world = createWorld({ observation, clusters });
+  const trace = { since: Date.UTC(2026, 10, 23, 9), planned: 'stop-patch-start', healingS: 300, found: ['backup'] };
+  const markers = {
+    traces: async () => world.observation.members.map(({ member }) => ({ ...trace, member })),
+  };
+  Object.assign(world.deps, { markers });
+}
+
+test('the refusal of a held cluster names the file, and the way to take over', async () => {
+  open();
+  const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
+  expect(refusal.reasons[0]).toMatchObject({ code: 'held-elsewhere' });
+  expect(refusal.next).toContain('/var/snap/lxd/common/lockstep/marker');
+  expect(refusal.next).toContain('/lxd recover prod --take-over');
+});
+
+test('the plan says who holds the cluster, since and until when, what that run planned and what is found of it', async () => {
+  open();
+  const lines = await world.type('alice', 'recover prod --take-over');
+  const { run } = only(lines, 'plan');
+  const card = JSON.stringify(lines.map(({ message }) => message));
+  expect(card).toContain(
+    'ops2-bb holds m1, m2, m3 since 2026-11-23 09:00:00 UTC until 2026-11-23 12:00:00 UTC, for its run r999zzz',
+  );
+  expect(card).toContain('That run had planned stop-patch-start. Found of it: a backup on m1, m2, m3.');
+  expect(card).toContain('cluster.healing_threshold back to 300 s');
+  expect(card).toContain('it stops before its next step');
+  expect((await world.store.findRun(run as never))?.plan.takesOver).toMatchObject([{ run: 'r999zzz' }]);
+});
+
+test('it takes a break-glass approval with a reason, whatever the strategy', async () => {
+  open();
+  const { run, strategy } = only(await world.type('alice', 'recover prod --take-over'), 'plan');
+  expect(strategy).not.toBe('unblock-dead-row');
+  expect(only(await world.type('bob', 'approve'), 'refusal').reasons[0]?.code).toBe('not-allowed');
+  expect(only(await world.type('carol', 'approve'), 'refusal').reasons[0]?.code).toBe('break-glass-required');
+  expect(world.started).toEqual([]);
+  await world.type('carol', 'approve --break-glass "ops2 burnt down"');
+  expect(world.started).toEqual([run]);
+});
+
+test('where nobody else holds the cluster it is a recovery like any other', async () => {
+  open(downgradedAll());
+  const { run } = only(await world.type('alice', 'recover prod --take-over'), 'plan');
+  expect((await world.store.findRun(run as never))?.plan.takesOver).toBeUndefined();
+  await world.type('bob', 'approve');
+  expect(world.started).toEqual([run]);
+});

@@ -1,0 +1,166 @@
+/** `upgrade`: which revision is meant, laid ready on every member with one card, then a plan; and what was staged goes again. */
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { tidyStaged } from '../../src/app/run/staged.ts';
+import { upgrade } from '../../src/app/upgrade/upgrade.ts';
+import type { RunId } from '../../src/domain/base/ids.ts';
+import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
+import type { ChannelHead, Staging } from '../../src/domain/facts/staging.ts';
+import { BUILDS } from '../support/builds.ts';
+import { aCluster } from '../support/cluster.ts';
+import { observationOf, three } from '../support/observation.ts';
+import { offered, SNAP_HASH, withStaged } from '../support/staging.ts';
+import { createWorld, only, type Line, type World } from './world.ts';
+
+let world: World;
+/** `m1:32455`, in order. */
+let staged: string[];
+let removed: number;
+let offers: Record<string, OfferAnswer>;
+let heads: ChannelHead[];
+/** What becomes of it on a member. */
+let stage: (member: string) => Staging;
+let isGone: boolean;
+
+beforeEach(() => {
+  [staged, removed, heads, isGone] = [[], 0, [], true];
+  offers = { m1: offered('5.21.3'), m2: offered('5.21.3'), m3: offered('5.21.3') };
+  stage = () => ({ kind: 'ready', version: BUILDS['5.21.3'].version, sha256: SNAP_HASH });
+  world = createWorld({
+    observation: observationOf({ members: three({ build: '5.21.2' }) }),
+    clusters: [aCluster()],
+    staging: {
+      offers: {
+        read: async (_cluster, { name }) => offers[name] ?? { kind: 'unknown', text: 'the store did not answer' },
+        channels: async () => heads,
+      },
+      stager: {
+        async stage({ revisions, onProgress }) {
+          onProgress(new Map([...revisions.keys()].map((name) => [name, { kind: 'under-way', bytes: 5e7, of: 1e8 }])));
+          const state = new Map([...revisions].map(([name]) => [name, stage(name)]));
+          for (const [name, revision] of revisions) staged.push(`${name}:${revision}`);
+          onProgress(state);
+          world.observation = withStaged(world.observation, '5.21.3');
+          return state;
+        },
+        sessions: async () => [],
+        unstage: async ({ members }) => {
+          removed += 1;
+          return isGone ? [] : members.map(({ name }) => name);
+        },
+      },
+    },
+  });
+});
+afterEach(() => world.close());
+
+function said(lines: readonly Line[]): readonly string[] {
+  return lines.map(({ message }) => message.summary);
+}
+
+test('the newest of the channel is laid ready on every member, and the plan waits for approval', async () => {
+  const lines = await world.type('alice', 'upgrade prod --reason "monthly update"');
+  expect(staged).toEqual(['m1:32455', 'm2:32455', 'm3:32455']);
+  expect(said(lines)[0]).toBe('prod: getting LXD 5.21.3 ready, 0 of 3 staged');
+  const plan = only(lines, 'plan');
+  expect(plan.strategy).toBe('upgrade');
+  expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
+  expect(removed).toBe(0);
+});
+
+test('all of that is one card, which is edited', async () => {
+  const lines = await world.type('alice', 'upgrade prod');
+  const ids = lines.filter(({ message }) => /staged|lies ready/.test(message.summary)).map(({ id }) => id);
+  expect(new Set(ids).size).toBe(1);
+  expect(ids.length).toBeGreaterThan(1);
+});
+
+describe('what was staged goes', () => {
+  test.each(['reject', 'abort'])('after %s', async (act) => {
+    await world.type('alice', 'upgrade prod');
+    await world.type(act === 'reject' ? 'bob' : 'alice', act);
+    await tidyStaged(world.deps);
+    await tidyStaged(world.deps);
+    expect(removed).toBe(1);
+  });
+
+  test('after a Lockstep that died before there was a plan', async () => {
+    world.beforeProbe = async () => {
+      if (staged.length > 0) throw new Error('killed');
+    };
+    const lines = await world.type('alice', 'upgrade prod');
+    expect(removed).toBe(1);
+    const end = lines.find(({ message }) => message.summary.includes('was broken off. Nothing that runs was changed.'));
+    expect(end?.id).toBe(lines[0]?.id);
+  });
+
+  test('also from a member that did not answer at first, some minutes later', async () => {
+    await world.type('alice', 'upgrade prod');
+    isGone = false;
+    await world.type('bob', 'reject');
+    await tidyStaged(world.deps);
+    await tidyStaged(world.deps);
+    expect(removed).toBe(1);
+    world.clock.now += 11 * 60_000;
+    isGone = true;
+    await tidyStaged(world.deps);
+    await tidyStaged(world.deps);
+    expect(removed).toBe(2);
+  });
+});
+
+test('a member that can’t take it is named with what to do; the others keep theirs for half an hour', async () => {
+  stage = (member) =>
+    member === 'm2'
+      ? {
+          kind: 'refused',
+          reason: 'disk-low',
+          values: { place: 'snapd', need: '300000000', free: '100000000' },
+        }
+      : { kind: 'ready', version: '5.21.3', sha256: SNAP_HASH };
+  const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
+  expect(refusal.reasons).toEqual([
+    { code: 'disk-low', text: 'm2 has no room below /var/lib/snapd: 200 MB more are needed.' },
+  ]);
+  expect(refusal.next).toContain('Make room on m2');
+  expect([removed, await world.store.listRuns({})]).toEqual([0, []]);
+  world.clock.now += 31 * 60_000;
+  await tidyStaged(world.deps);
+  expect(removed).toBe(1);
+});
+
+test('members that were given different files for one revision are not upgraded', async () => {
+  stage = (member) => ({ kind: 'ready', version: '5.21.3', sha256: member === 'm3' ? 'b'.repeat(64) : SNAP_HASH });
+  const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
+  expect(refusal.reasons[0]?.text).toContain('m3 was given another file');
+});
+
+test('asked for twice, the second joins what is under way', async () => {
+  const again: Promise<unknown>[] = [];
+  const [cluster] = world.deps.clusters;
+  const told: string[] = [];
+  world.beforeProbe = async () => {
+    world.beforeProbe = () => Promise.resolve();
+    const person = { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: 'root' } as const;
+    const call = {
+      deps: world.deps,
+      person,
+      address: { platform: 'console', channel: 'console', user: null, thread: null },
+      detached: new AbortController().signal,
+      tell: async ({ message }: { readonly message: { readonly summary: string } }) => void told.push(message.summary),
+    };
+    again.push(upgrade(call as never, cluster!, { to: null, at: null, reason: null }));
+    await Promise.all(again);
+  };
+  await world.type('alice', 'upgrade prod');
+  expect(told).toEqual(['An upgrade of prod is being prepared already; its card shows how far it is.']);
+  expect(staged.length).toBe(3);
+});
+
+test('nothing is staged for a cluster that could not be upgraded anyway, nor by somebody who may not', async () => {
+  world.observation = observationOf({
+    members: three({ build: '5.21.2' }, { m2: { reach: { kind: 'unreachable', text: 'EHOSTUNREACH' } } }),
+  });
+  expect(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('member-unreachable');
+  expect(only(await world.type('eve', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('not-allowed');
+  expect(staged).toEqual([]);
+});

@@ -1,0 +1,42 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createPresent } from '../../src/app/run/present.ts';
+import { watchApprovals } from '../../src/app/run/waiting.ts';
+import { aCluster } from '../support/cluster.ts';
+import { downgradedAll } from '../support/planning.ts';
+import { createWorld, type World } from './world.ts';
+
+const MINUTE = 60_000;
+const roles = { viewers: ['*'], operators: ['console:alice'], approvers: ['console:bob', 'slack:U2'] };
+
+let world: World;
+beforeEach(async () => {
+  world = createWorld({ observation: downgradedAll(), clusters: [aCluster({ roles })] });
+  await world.type('alice', 'recover prod');
+});
+afterEach(() => world.close());
+
+async function passes(minutes: number) {
+  world.clock.now += minutes * MINUTE;
+  await watchApprovals(world.deps);
+  return (await world.store.listTimeline({})).filter(({ actor }) => actor === 'lockstep').map(({ text }) => text);
+}
+
+test('approvers are reminded once, when half of the time is over, and told when all of it is', async () => {
+  const said = async (minutes: number) => (await passes(minutes)).filter((text) => /still waits|expired/.test(text));
+  expect(await said(7)).toEqual([]);
+  const reminded = await said(1);
+  expect(reminded).toEqual([expect.stringMatching(/^r\w+ still waits for approval, for 7 min( 0 s)? more\.$/)]);
+  expect(await said(1)).toEqual(reminded);
+  expect(await said(6)).toEqual([...reminded, expect.stringContaining('expired: nobody approved it in time')]);
+  expect((await said(20)).length).toBe(2);
+});
+
+test('the reminder calls those who may approve, and nobody once that is decided', async () => {
+  await passes(8);
+  const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
+  const present = createPresent(world.deps);
+  const subject = { kind: 'timeline-entry', sequence } as const;
+  expect((await present.render(subject))?.calls).toEqual(['slack:U2']);
+  await world.type('bob', 'reject');
+  expect((await present.render(subject))?.calls).toEqual([]);
+});

@@ -1,0 +1,42 @@
+/** What `npm run case` prints stays as it is: reports from outside are read with it. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { observationOf, three } from '../support/observation.ts';
+import { replay } from './replay.ts';
+
+const bytes = (value) => Buffer.from(JSON.stringify(value));
+
+test('an observation comes with its logs, which are read again', () => {
+  const observation = observationOf({ members: three({}, { m2: { daemon: 'crash-looping', facts: { log: [] } } }) });
+  const logText = {
+    m2: { journal: ["2026-11-23T04:39:57.300000+0000 m2 lxd.daemon[208]: Error: Required tool 'zpool' is missing"] },
+  };
+  const line = replay('tools', bytes({ expected: 'names the tool', observation, logText }));
+  expect(Object.keys(line)).toEqual(['case', 'expected', 'findings', 'planned']);
+  expect(line).toMatchObject({
+    case: 'tools',
+    expected: 'names the tool',
+    planned: { refusal: [{ code: 'crash-loop-other-cause' }] },
+  });
+  expect(Object.keys(line.findings[0])).toEqual(['kind', 'severity', 'members', 'title', 'cause', 'next', 'evidence']);
+  expect(line.findings[0].title).toBe("m2 fails at every start: “Required tool 'zpool' is missing”");
+});
+
+test('the answer of one member is read as a look reads it', () => {
+  const frame = readFileSync(new URL('../fixtures/probe/crash-loop.frame', import.meta.url));
+  const line = replay('crash-loop', frame);
+  expect(line.findings.map(({ kind }) => kind)).toContain('member-unreachable');
+  expect(line.planned.refusal.length).toBeGreaterThan(0);
+});
+
+test('typed lines come out as the parser has them', () => {
+  expect(replay('typed', bytes({ typed: ['status prod', 'nonsense'] }))).toEqual({
+    case: 'typed',
+    expected: null,
+    findings: [],
+    planned: [
+      { typed: 'status prod', command: 'status', values: expect.objectContaining({ cluster: 'prod' }) },
+      { typed: 'nonsense', problem: expect.objectContaining({ code: 'unknown-command' }) },
+    ],
+  });
+});

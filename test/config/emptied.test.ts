@@ -1,0 +1,61 @@
+/** A key whose lines were commented out must not become the opposite of what it said. */
+import { expect, test } from 'vitest';
+import { errorsOf, load } from './support.ts';
+
+const COMMENTED_OUT = `clusters:
+  prod:
+    members:
+      - {name: m1, host: 10.0.0.1}
+    ssh: {user: ubuntu, key: ~/.ssh/lockstep, knownHosts: ~/.ssh/known_hosts}
+    channels:
+      slack: #lxd-prod
+    roles:
+      viewers:
+        # - slack:group:S01OPS
+      operators: [slack:U01ALICE]
+    changeWindow:
+      # from: "01:00"
+      # to: "05:00"
+`;
+
+test('what restricts or addresses somebody is an error where nothing is left behind it, with what to write', () => {
+  const result = load({ yaml: COMMENTED_OUT });
+  expect(result.ok ? [] : result.error.map(({ line, text, next }) => `${line} ${text} ${next}`)).toEqual([
+    "7 slack is empty: what stands behind # is a comment. Write the channel's id, which begins with C, or remove the key.",
+    '9 viewers is empty: what stands behind # is a comment. Write [] for nobody, or remove it: then everybody may look.',
+    '12 changeWindow is empty: what stands behind # is a comment. Write from: and to:, or remove it: then changes may begin at any time.',
+  ]);
+});
+
+const GOOD = ['clusters:', '  prod:', '    members: [{name: m1, host: 10.0.0.1}]'];
+const SSH = '    ssh: {user: ubuntu, key: ~/.ssh/lockstep, knownHosts: ~/.ssh/known_hosts}';
+
+test.each([
+  ['    channels:', 'clusters.prod.channels: channels is empty.'],
+  ['    channels: {discord: }', 'clusters.prod.channels.discord: discord is empty.'],
+  ['    roles:', 'clusters.prod.roles: roles is empty.'],
+  ['    roles: {viewers: ~}', 'clusters.prod.roles.viewers: viewers is empty.'],
+  ['    approvals:', 'clusters.prod.approvals: approvals is empty.'],
+  ['    approvals: {required: }', 'clusters.prod.approvals.required: required is empty.'],
+  ['    approvals: {console: }', 'clusters.prod.approvals.console: console is empty.'],
+  ['    changeWindow: {days: , from: "01:00", to: "02:00"}', 'clusters.prod.changeWindow.days: days is empty.'],
+  [
+    '    changeWindow: {timezone: , from: "01:00", to: "02:00"}',
+    'clusters.prod.changeWindow.timezone: timezone is empty.',
+  ],
+  ['people:', 'people: people is empty.'],
+  ['people: {alice: }', 'people.alice: alice is empty.'],
+])('%s', (line, error) => {
+  const lines = [...GOOD, SSH, line];
+  expect(errorsOf({ yaml: lines.join('\n') })).toEqual([`5 ${error}`]);
+});
+
+test('what means the same as nothing may be empty', () => {
+  const lines = [
+    '    description:',
+    '    roles: {operators: , approvers: }',
+    '    approvals: {expires: }',
+    '    backups:',
+  ];
+  expect(errorsOf({ yaml: [...GOOD, SSH, ...lines].join('\n') })).toEqual([]);
+});

@@ -1,0 +1,17 @@
+/** What the environment says of the terminal. */
+import { expect, test } from 'vitest';
+import { readTerminal } from '../../src/config/terminal.ts';
+
+const TERM = 'xterm-256color';
+
+test.each([
+  ['a terminal', true, { TERM }, { hasColours: true, hasCursor: true }],
+  ['NO_COLOR', true, { TERM, NO_COLOR: '1' }, { hasColours: false, hasCursor: true }],
+  ['an empty NO_COLOR', true, { TERM, NO_COLOR: '' }, { hasColours: true, hasCursor: true }],
+  ['a dumb terminal', true, { TERM: 'dumb' }, { hasColours: false, hasCursor: false }],
+  ['a pipe', false, { TERM }, { hasColours: false, hasCursor: false }],
+  ['a pipe with FORCE_COLOR', false, { TERM, FORCE_COLOR: '1' }, { hasColours: true, hasCursor: false }],
+  ['FORCE_COLOR=0', true, { TERM, FORCE_COLOR: '0' }, { hasColours: false, hasCursor: true }],
+])('%s', (_name, isTTY, environment, terminal) => {
+  expect(readTerminal({ isTTY }, environment)).toEqual(terminal);
+});

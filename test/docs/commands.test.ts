@@ -1,0 +1,60 @@
+/** Commands in the README and the manual are commands that there are, with options that they take. `typed.long.test.ts` runs them. */
+import { describe, expect, test } from 'vitest';
+import { COMMANDS } from '../../commands/index.ts';
+import { parseLine } from '../../src/app/line/parse.ts';
+import { usageText } from '../../src/cli/usage.ts';
+import { PAGES } from './pages.ts';
+
+const blocks = PAGES.flatMap((page) => page.blocks);
+
+/** What stands for something that only the reader knows. */
+const EXAMPLES = { RUN: 'r4k2x9a', ID: 'i4k2x9a', N: '2', NAME: 'healthy', HASH: 'f'.repeat(64) };
+const filledIn = (text) => text.replaceAll(/\b(?:RUN|ID|N|NAME|HASH)\b/g, (word) => EXAMPLES[word]);
+
+describe('lines for the chat', () => {
+  const typed = PAGES.flatMap(({ name, codes }) =>
+    codes.filter(({ text }) => isForChat(text)).map(({ line, text }) => ({ where: `${name}:${line}`, text })),
+  );
+  const inBlocks = blocks
+    .filter(({ language }) => language === 'lxd')
+    .flatMap(({ page, line, text }) =>
+      text.split('\n').map((each, at) => ({ where: `${page}:${line + at}`, text: each })),
+    );
+
+  test.each([...typed, ...inBlocks].filter(({ text }) => !text.startsWith('/as ')))('$where: $text', ({ text }) => {
+    const parsed = parseLine(filledIn(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal']);
+    // With nothing behind it, a command that has a form opens that.
+    const hasForm = COMMANDS.some(({ name, form }) => form !== undefined && text === `/lxd ${name}`);
+    expect(parsed).toMatchObject(hasForm ? { error: { code: 'missing-argument' } } : { ok: true });
+  });
+});
+
+/** With its prefix, or a command's name with something behind it. */
+function isForChat(text) {
+  if (/^(?:\/lxd|@lockstep) /.test(text)) return true;
+  const [first, ...more] = text.split(' ');
+  return more.length > 0 && COMMANDS.some(({ name }) => name === first);
+}
+
+describe('lines for the shell', () => {
+  const usage = usageText();
+  const codes = PAGES.flatMap(({ name, codes: all }) =>
+    all.map(({ line, text }) => ({ where: `${name}:${line}`, text })),
+  );
+  const lines = blocks
+    .filter(({ language }) => language === 'sh')
+    .flatMap(({ page, line, text }) =>
+      text.split('\n').map((each, at) => ({ where: `${page}:${line + at}`, text: each })),
+    );
+
+  test.each([...codes, ...lines].filter(({ text }) => /(?:^|\| )(?:npx )?lockstep /.test(text)))(
+    '$where: $text is in the help, with its options',
+    ({ text }) => {
+      const [, command, rest = ''] = /lockstep (\S+)(.*)/.exec(text);
+      if (command === '…') return;
+      const described = new RegExp(`^  ${command}\\b.*`, 'm').exec(usage)?.[0];
+      expect(described).toBeDefined();
+      for (const [option] of rest.matchAll(/--[a-z]+/g)) expect(described).toContain(option);
+    },
+  );
+});

@@ -1,0 +1,104 @@
+import { describe, expect, test } from 'vitest';
+import { digest } from '../../src/domain/base/digest.ts';
+import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { changedFacts, planFacts } from '../../src/domain/plan/plan-facts.ts';
+import { changedWords } from '../../src/words/changed.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/facts/observation.ts';
+import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
+import type { MemberSpec } from '../support/observation-spec.ts';
+import { downgradedAll, plan, requirePlan } from '../support/planning.ts';
+import { RELEASES } from '../support/releases.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
+
+/** What a person is told that changed since all members crash-looped. */
+function changed(now: ClusterObservation): readonly string[] {
+  const factsOf = (seen: ClusterObservation) => planFacts(seen, diagnose(seen, RELEASES));
+  return changedFacts(factsOf(downgradedAll()), factsOf(now)).map((fact) =>
+    changedWords({ of: 'other-fact', ...fact }),
+  );
+}
+
+function onM2(facts: Partial<MemberFacts>): readonly string[] {
+  return changed(downgradedAll({ m2: { facts } }));
+}
+
+const unit = {
+  activeState: 'active',
+  subState: 'running',
+  unitFileState: 'static',
+  result: null,
+  mainPid: 77,
+  restarts: 90,
+  restartsLater: 92,
+};
+const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable' });
+
+describe('nothing has changed when', () => {
+  const other = (each: Omit<MemberSpec, 'name'>) => changed(downgradedAll({ m2: each }));
+  test.each<[string, () => readonly string[]]>([
+    ['the crash loop turns', () => onM2({ unit, process: { pid: 4242, exe: null, extensions: null } })],
+    ['a member looks as if it waited', () => other({ daemon: 'waiting' })],
+    ['log lines are newer', () => onM2({ log: [logLine('behind_fatal', 'fatal', 'behind, again', 500)] })],
+    ['the clock drifts', () => onM2({ clockOffsetMs: 900 })],
+    ['something could not be read this time', () => onM2({ raft: null, settings: null, snap: null, leftovers: null })],
+    ['a member does not answer: planning anew has a word for that', () => other({ reach: UNREACHABLE })],
+    ['instances come and go', () => onM2({ instances: { running: [{ pid: 5, name: 'c5' }] } })],
+    ['free space changes', () => onM2({ disk: { databaseBytes: 21_000_000, freeBytes: 4_000_000_000 } })],
+    ['heartbeats pass', () => changed(downgradedAll({}, { row: { m2: { heartbeatMs: NOW - 1 } } }))],
+    ['the table was read elsewhere', () => changed(downgradedAll({ m1: { facts: { nodes: null } } }))],
+  ])('%s', (_name, told) => {
+    expect(told()).toEqual([]);
+  });
+});
+
+describe('a person is told when', () => {
+  const row = (values: Partial<NodeRow>) => changed(downgradedAll({}, { row: { m2: values } }));
+  test.each<[string, () => readonly string[], string | RegExp]>([
+    [
+      'another build is installed',
+      () => changed(downgradedAll({ m2: { build: '5.21.3' } })),
+      /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is 5\.21\.3\S* \(revision \d+\)\.$/,
+    ],
+    [
+      'the same build has another revision',
+      () => onM2({ snap: { ...snap, revision: '30132' } }),
+      /\(revision 30131\) and is .*\(revision 30132\)\.$/,
+    ],
+    [
+      'a hold was released',
+      () => onM2({ snap: { ...snap, held: false } }),
+      'The refreshing of LXD on m2 was held and is not held.',
+    ],
+    [
+      'a patch file appeared',
+      () => onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } }),
+      /^The patch file on m2 was not there and is one with the mark [0-9a-f]{12}\.$/,
+    ],
+    ['the stop script changed', () => onM2({ stopKnowsCrashed: false }), /^The stop script of LXD on m2 was able/],
+    [
+      'a row has another count',
+      () => row({ apiExtensions: 433 }),
+      /^The row of m2 in the database was 402 API extensions.* and is 433 API extensions/,
+    ],
+    ['a row has another id', () => row({ id: 12 }), /^The row of m2 .* number 2, .* number 12, /],
+    ['a row was evacuated', () => row({ state: 'evacuated' }), /^The row of m2 .* created, .* evacuated, /],
+    [
+      'the database has another schema',
+      () => changed(downgradedAll({}, { databaseSchema: 74 })),
+      "The database's schema was 73 and is 74.",
+    ],
+  ])('%s', (_name, told, sentence) => {
+    expect(told()[0]).toMatch(sentence);
+  });
+});
+
+test('the digest covers the plan and every character of the texts', () => {
+  const made = requirePlan(plan(downgradedAll()));
+  const compiled = [{ id: '1-back-up', member: requireMemberName('m1'), text: 'true' }];
+  const whole = digest(made, compiled);
+  expect(whole).toMatch(/^[0-9a-f]{64}$/);
+  expect(digest(made, compiled)).toBe(whole);
+  expect(digest(made, [{ ...compiled[0]!, text: 'true ' }])).not.toBe(whole);
+  expect(digest({ ...made, rollback: 'none' }, compiled)).not.toBe(whole);
+});

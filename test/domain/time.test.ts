@@ -1,0 +1,153 @@
+/** Spans and moments of time as the product writes them and as people do. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { parseDuration } from '../../src/domain/base/duration.ts';
+import { describeDuration } from '../../src/words/spans.ts';
+import { parseMomentOrSpan } from '../../src/domain/incident/moment.ts';
+import { spanFaultWords } from '../../src/words/spans.ts';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+
+describe('a span of time', () => {
+  test.each([
+    ['90s', 90_000],
+    ['10S', 10_000],
+    ['24H', DAY],
+    ['90min', 90 * MINUTE],
+    ['90 mins', 90 * MINUTE],
+    ['1w', 7 * DAY],
+    ['2 weeks', 14 * DAY],
+    ['7 days', 7 * DAY],
+    ['7 d', 7 * DAY],
+    ['1 day', DAY],
+    ['2h30', 2.5 * HOUR],
+    ['2h30m', 2.5 * HOUR],
+    ['2h 30m', 2.5 * HOUR],
+    ['2 hours and 30 minutes', 2.5 * HOUR],
+    ['2 hours, 30 minutes', 2.5 * HOUR],
+    ['1.5h', 1.5 * HOUR],
+    ['.5h', 30 * MINUTE],
+    ['1,5 h', 1.5 * HOUR],
+    ['1d12', 1.5 * DAY],
+    ['500ms', 500],
+    ['850 ms', 850],
+    ['for 2h', 2 * HOUR],
+    ['an hour', HOUR],
+    ['half an hour', 30 * MINUTE],
+    ['20m ago', 20 * MINUTE],
+    ['+3 min 20 s', 200_000],
+    ['PT1H30M', 1.5 * HOUR],
+    ['one hour', HOUR],
+    ['last week', 7 * DAY],
+    ['the last 2 weeks', 14 * DAY],
+    ['7d,', 7 * DAY],
+    ['P7D', 7 * DAY],
+    ['２ｈ', 2 * HOUR],
+  ])('%s', (text, ms) => {
+    expect(parseDuration(text)).toEqual({ ok: true, value: ms });
+  });
+
+  test.each([
+    ['', 'is empty'],
+    ['10', 'has no unit: 10s, 10m, 10h or 10d'],
+    ['2h 30', 'has no unit: 30s, 30m, 30h or 30d'],
+    ['1 month', 'has no fixed length: write days or weeks'],
+    ['1.500 s', 'could be 1.500 or 1500'],
+    ['soon', 'is no span of time'],
+    ['30m 2h', 'is no span of time'],
+    ['02:10', 'could be a time of day: write a span as 2h10m'],
+    ['2h 2h', 'is no span of time'],
+    ['2h; reboot', 'is no span of time'],
+  ])('%j is refused with the reason', (text, why) => {
+    const read = parseDuration(text);
+    expect(read.ok ? null : spanFaultWords(read.error)).toBe(why);
+  });
+
+  test('is read again as it is written', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 0, max: 400 * DAY }), (ms) => {
+        const written = describeDuration(ms);
+        const read = parseDuration(written);
+        expect(read.ok && describeDuration(read.value)).toBe(written);
+      }),
+    );
+  });
+});
+
+/** A Thursday. */
+const NOW = Date.parse('2026-12-17T20:16:03Z');
+
+describe('a moment to come', () => {
+  test.each([
+    ['2h', '2026-12-17T22:16:03Z'],
+    ['18:00', '2026-12-18T18:00:00Z'],
+    ['until 23:00', '2026-12-17T23:00:00Z'],
+    ['18:00:00Z', '2026-12-18T18:00:00Z'],
+    ['23:00 UTC', '2026-12-17T23:00:00Z'],
+    ['23:00+01:00', '2026-12-17T22:00:00Z'],
+    ['00:30 +0200', '2026-12-17T22:30:00Z'],
+    ['midnight', '2026-12-18T00:00:00Z'],
+    ['tonight 23:00', '2026-12-17T23:00:00Z'],
+    ['18:00 h', '2026-12-18T18:00:00Z'],
+    ['18:00 Uhr', '2026-12-18T18:00:00Z'],
+    ['this Friday 04:00', '2026-12-18T04:00:00Z'],
+    ['2026-12-18 04:00:00 +0000 UTC', '2026-12-18T04:00:00Z'],
+    ['until 02:00 tonight.', '2026-12-18T02:00:00Z'],
+    ['23:00.', '2026-12-17T23:00:00Z'],
+    ['tomorrow 04:00', '2026-12-18T04:00:00Z'],
+    ['tomorrow at 04:00', '2026-12-18T04:00:00Z'],
+    ['04:00 tomorrow', '2026-12-18T04:00:00Z'],
+    ['Monday 08:00', '2026-12-21T08:00:00Z'],
+    ['Thu 08:00', '2026-12-24T08:00:00Z'],
+    ['2026-12-17 21:00:00Z', '2026-12-17T21:00:00Z'],
+    ['2026-12-17T21:00:00.000Z', '2026-12-17T21:00:00Z'],
+    ['2026-12-17 21:00:00 UTC', '2026-12-17T21:00:00Z'],
+    ['2026-12-17 21:00:00Z (in 43 minutes)', '2026-12-17T21:00:00Z'],
+    ['2026-12-18T04:00+01:00', '2026-12-18T03:00:00Z'],
+    ['2026/12/18 04:00', '2026-12-18T04:00:00Z'],
+    ['18.12.2026 04:00', '2026-12-18T04:00:00Z'],
+    ['18.12. 04:00', '2026-12-18T04:00:00Z'],
+    ['18/12/2026 04:00', '2026-12-18T04:00:00Z'],
+    ['12/18/2026 04:00', '2026-12-18T04:00:00Z'],
+    ['18 Dec 2026 04:00', '2026-12-18T04:00:00Z'],
+    ['December 18th, 04:00', '2026-12-18T04:00:00Z'],
+    ['2 Jan 04:00', '2027-01-02T04:00:00Z'],
+    ['Fri Dec 18 04:00:00 UTC 2026', '2026-12-18T04:00:00Z'],
+    ['Fri, 18 Dec 2026 04:00:00 GMT', '2026-12-18T04:00:00Z'],
+  ])('%s', (text, at) => {
+    const read = parseMomentOrSpan(text, NOW, 'next');
+    expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
+  });
+
+  test.each([
+    ['12/11/2026 04:00', 'could be 2026-12-11 or 2026-11-12: write one of them'],
+    ['6pm', 'has a clock of 12 hours: write it with 24, in UTC, as in 18:00'],
+    ['6:00 p.m.', 'has a clock of 12 hours: write it with 24, in UTC, as in 18:00'],
+    ['18:00 CET', 'has a time zone by name: write its offset, as in 18:00+01:00, or UTC'],
+    ['tomorrow', 'has no time of day: write one behind it, as in 04:00'],
+    ['2026-12-18', 'has no time of day: write one behind it, as in 04:00'],
+    ['2026-02-30 04:00', 'is no day of the calendar'],
+    ['25:00', 'is neither a span of time nor a moment'],
+    ['18.00', 'could be a time of day: write it as in 18:00'],
+    ['later', 'is neither a span of time nor a moment'],
+    ['90', 'has no unit: 90s, 90m, 90h or 90d'],
+  ])('%j is refused with the reason', (text, why) => {
+    const read = parseMomentOrSpan(text, NOW, 'next');
+    expect(read.ok ? null : spanFaultWords(read.error)).toBe(why);
+  });
+});
+
+test.each([
+  ['7 days', '2026-12-10T20:16:03Z'],
+  ['18:00', '2026-12-17T18:00:00Z'],
+  ['since 21:00', '2026-12-16T21:00:00Z'],
+  ['yesterday', '2026-12-16T00:00:00Z'],
+  ['Monday', '2026-12-14T00:00:00Z'],
+  ['2026-12-10', '2026-12-10T00:00:00Z'],
+  ['24 Dec', '2025-12-24T00:00:00Z'],
+])('a moment that is over: %s', (text, at) => {
+  const read = parseMomentOrSpan(text, NOW, 'last');
+  expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
+});

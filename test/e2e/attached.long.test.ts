@@ -1,0 +1,40 @@
+/** A recovery at a terminal beside the service, while the chat in which it was asked for is gone. */
+import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { readVersion } from '../../src/cli/version.ts';
+import { runRehearsal } from '../../src/rehearsal/run.ts';
+import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { ensureBuilt } from './cli.ts';
+import { closeAll, clustersFor, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
+import { openWindow } from './support/window.ts';
+
+const cleanup: Cleanup = [];
+beforeAll(ensureBuilt);
+afterEach(() => closeAll(cleanup));
+
+describe.skipIf(process.platform !== 'linux')('a terminal beside the service', () => {
+  test('approves what was asked for in the chat, and its card lives there', async () => {
+    const folder = makeTemporaryDirectory();
+    const rehearsal = await runRehearsal({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+    cleanup.push(async () => {
+      await rehearsal.close();
+      folder.remove();
+    });
+    const slack = await openSlack([], 'record');
+    const clusters = clustersFor(rehearsal.config, { slack: true, discord: false });
+    const { dataDir, recorder, service } = await openService(cleanup, { clusters, slack, codeVersion: readVersion() });
+    slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
+    await recorder.untilHandled(1);
+    await service.lockstep.outboxIdle();
+    await slack.close();
+
+    const window = openWindow(['console', '--data', dataDir, '--as', 'ben'], { columns: 100, rows: 40 });
+    await window.shows(/Attached to the running Lockstep[^]*ben>$/);
+    window.type('approve\r');
+    await window.shows(/after this step/);
+    await window.shows(/(in step again|succeeded)[^]*ben>$/);
+    expect(window.terminal.everything).not.toMatch(/after this step/);
+    window.type('exit\r');
+    expect(await window.ended).toBe(0);
+    expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('succeeded');
+  });
+});

@@ -1,0 +1,24 @@
+/** Tests of the built console: each has a data directory, and the rehearsal that a console started there ends with the test. */
+import { join } from 'node:path';
+import { test } from 'vitest';
+import { stopRehearsal } from '../../../src/rehearsal/ensure.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+
+interface Scene {
+  readonly home: TemporaryDirectory;
+  /** Arguments of a console in that directory, as that person. */
+  readonly as: (person: string, ...more: readonly string[]) => readonly string[];
+}
+
+export const scene = test.extend<Scene>({
+  // oxlint-disable-next-line no-empty-pattern -- the first argument must be a pattern, and this fixture needs no other
+  home: async ({}, use) => {
+    const home = makeTemporaryDirectory();
+    await use(home);
+    await stopRehearsal(join(home.path, 'rehearsal'));
+    home.remove();
+  },
+  as: async ({ home }, use) => {
+    await use((person, ...more) => ['console', '--json', '--data', home.path, '--as', person, ...more]);
+  },
+});

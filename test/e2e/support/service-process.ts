@@ -1,0 +1,29 @@
+/** The service as a process of its own, on a Slack of the tests. Arguments: `clusters.yaml`, the data directory, and where Slack is. */
+import { startService } from '../../../src/cli/service.ts';
+import { onSignals } from '../../../src/cli/signals.ts';
+import { readVersion } from '../../../src/cli/version.ts';
+import { createMemoryLog } from '../../support/ssh/system.ts';
+import { clustersFor } from './chat-world.ts';
+
+const [configPath = '', dataDir = '', apiUrl = '', botToken = '', appToken = ''] = process.argv.slice(2);
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+const stop = onSignals({ interrupts: true });
+const started = await startService({
+  config: {
+    clusters: clustersFor(configPath, { slack: true, discord: false }),
+    slack: { botToken, receive: { kind: 'socket', appToken } },
+    discord: null,
+    agentSocket: null,
+  },
+  dataDir,
+  codeVersion: readVersion(),
+  command: 'lockstep start',
+  log: createMemoryLog(),
+  helpNotes: [],
+  localChecks: () => Promise.resolve([]),
+  say,
+  endpoints: { slackApiUrl: apiUrl },
+});
+if (!started.ok) throw new Error(started.error.text);
+stop.addEventListener('abort', () => void started.value.stop().then(() => say('Ended.')));

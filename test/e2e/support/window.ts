@@ -1,0 +1,87 @@
+/** The built command line in a real pseudo-terminal, as a person has it: keys in, a screen out. */
+import { execFileSync, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Emulator } from '../../adapters/console/support/emulator.ts';
+import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { CLI, ROOT } from '../cli.ts';
+
+/** For what never comes: a recovery takes half a minute on an idle machine. */
+const PATIENCE_MS = 240_000;
+
+export interface Window {
+  readonly terminal: Emulator;
+  /** Everything that was written, with its control sequences. */
+  readonly written: () => string;
+  type(keys: string): void;
+  resize(columns: number, rows: number): void;
+  /** Resolves once the screen matches. */
+  shows(pattern: RegExp): Promise<void>;
+  /** Exit code. */
+  readonly ended: Promise<number | null>;
+}
+
+export function openWindow(
+  args: readonly string[],
+  {
+    columns,
+    rows,
+    environment = {},
+  }: { columns: number; rows: number; environment?: Readonly<Record<string, string>> },
+): Window {
+  const folder = makeTemporaryDirectory();
+  const device = join(folder.path, 'device');
+  const { PATH, HOME, LANG } = process.env;
+  // `script` is part of every Debian; its own end has no size, so the program's terminal gets one first.
+  const command = `stty cols ${columns} rows ${rows}; tty > "$DEVICE"; exec "$@"`;
+  const child = spawn(
+    'script',
+    ['-qefc', `sh -c '${command}' sh ${[process.execPath, CLI, ...args].map(quoted).join(' ')}`, '/dev/null'],
+    {
+      cwd: ROOT,
+      env: { PATH, HOME, LANG, TERM: 'xterm', SHELL: '/bin/sh', DEVICE: device, ...environment },
+    },
+  );
+  const terminal = new Emulator(columns, rows);
+  let written = '';
+  const watchers = new Set<() => void>();
+  const ended = new Promise<number | null>((resolve) => {
+    child.on('close', (code) => {
+      folder.remove();
+      resolve(code);
+    });
+  });
+  child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+    written += chunk;
+    terminal.write(chunk);
+    for (const watch of watchers) watch();
+  });
+  return {
+    terminal,
+    ended,
+    written: () => written,
+    type: (keys) => void child.stdin.write(keys),
+    resize(width, height) {
+      execFileSync('stty', ['-F', readFileSync(device, 'utf8').trim(), 'cols', `${width}`, 'rows', `${height}`]);
+      terminal.resize(width, height);
+    },
+    shows: (pattern) =>
+      new Promise((resolve, reject) => {
+        const fail = (what: string): void => reject(new Error(`${what} ${String(pattern)}:\n${terminal.everything}`));
+        const patience = setTimeout(fail, PATIENCE_MS, 'waited in vain for');
+        const watch = (): void => {
+          if (!pattern.test(terminal.screen)) return;
+          watchers.delete(watch);
+          clearTimeout(patience);
+          resolve();
+        };
+        watchers.add(watch);
+        watch();
+        void ended.then(() => fail('ended without'));
+      }),
+  };
+}
+
+function quoted(word: string): string {
+  return /^[\w./=-]+$/.test(word) ? word : `"${word}"`;
+}

@@ -1,0 +1,86 @@
+/**
+ * Recoveries in a row on real LXD daemons while other processes keep every core busy: members of a crash loop then look like this at
+ * one moment and like that at the next. Owns the load, which ends with this process, and the count of what was called stale.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { type Lab, startLab } from '../lab/lab.ts';
+import { newDirectory } from '../lab/support/cluster.ts';
+import { type ConsoleEnd, dataOf, describeEnd, runConsole } from '../lab/support/console.ts';
+
+const BUSY_PER_CORE = 8;
+/** A plan may need a second look, as a person would take it. */
+const MOST_ASKED = 3;
+/** Ends by itself when whoever started it is gone. */
+const BUSY = 'while kill -0 "$1"; do i=0; while [ $i -lt 300000 ]; do i=$((i + 1)); done; done';
+
+/** Resolves with whether each of them succeeded. */
+export async function runBusy(rounds: number): Promise<boolean> {
+  const lab = await startLab();
+  const states: string[] = [];
+  try {
+    for (let round = 1; round <= rounds; round += 1) {
+      await lab.scenario('downgraded-all');
+      const load = startLoad();
+      const begun = Date.now();
+      try {
+        const { state, text, asked } = await recoverOnce(lab);
+        states.push(state);
+        const took = ((Date.now() - begun) / 1000).toFixed(0);
+        process.stdout.write(`${round} of ${rounds}: ${state} after ${took} s, plan ${asked}: ${text}\n`);
+      } finally {
+        await Promise.all(load.map(stop));
+      }
+    }
+  } finally {
+    await lab.down();
+  }
+  const count = (state: string): number => states.filter((one) => one === state).length;
+  process.stdout.write(`\n${count('succeeded')} of ${rounds} succeeded, ${count('stale')} stale\n`);
+  return count('succeeded') === rounds;
+}
+
+interface Recovered {
+  readonly state: string;
+  readonly text: string;
+  /** How often a plan was asked for. */
+  readonly asked: number;
+}
+
+async function recoverOnce(lab: Lab): Promise<Recovered> {
+  const place = { config: lab.configPath, data: newDirectory() };
+  for (let asked = 1; asked <= MOST_ASKED; asked += 1) {
+    const drafted = await runConsole({ ...place, as: 'alice', commands: ['recover lab'] });
+    if (dataOf(drafted, 'plan').length === 0) {
+      process.stdout.write(`  no plan: ${reasonsIn(drafted)}\n`);
+      continue;
+    }
+    const ended = await runConsole({ ...place, as: 'bob', commands: ['approve'] });
+    return { state: dataOf(ended, 'run').at(-1)?.state ?? 'nothing said', text: lastWords(ended), asked };
+  }
+  return { state: 'no plan', text: '', asked: MOST_ASKED };
+}
+
+function reasonsIn(end: ConsoleEnd): string {
+  return dataOf(end, 'refusal')
+    .flatMap(({ reasons }) => reasons.map(({ text }) => text))
+    .join(' ');
+}
+
+function lastWords(end: ConsoleEnd): string {
+  const card = end.lines.findLast(({ data }) => data?.kind === 'run');
+  return card?.message.summary ?? describeEnd(end);
+}
+
+function startLoad(): readonly ChildProcess[] {
+  return Array.from({ length: BUSY_PER_CORE * availableParallelism() }, () =>
+    spawn('sh', ['-c', BUSY, 'busy', String(process.pid)], { stdio: 'ignore' }),
+  );
+}
+
+function stop(child: ChildProcess): Promise<void> {
+  return new Promise((resolve) => {
+    child.once('exit', () => resolve());
+    if (child.exitCode !== null || child.signalCode !== null || !child.kill('SIGTERM')) resolve();
+  });
+}

@@ -1,0 +1,26 @@
+# Packages of other Debian releases, unpacked into a folder, by package lists of its own: those of this machine stay as they are.
+# shellcheck shell=bash
+CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lab
+
+unpack() { # WORK SUITE PACKAGE...: the packages in WORK/packages, what is in them in WORK/root
+  local work=$1 suite=$2 archive apt
+  shift 2
+  archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n 's/ bookworm$//p' | head -1)
+  [ -n "$archive" ] || fail "apt knows no archive of Debian 12: run apt-get update"
+  chmod 755 "$work"
+  mkdir -p "$work"/{lists/partial,cache/archives/partial,packages,root}
+  : > "$work/status"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive $suite main" > "$work/sources.list"
+  apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State::Lists=$work/lists"
+    -o "Dir::State::status=$work/status" -o "Dir::Cache=$work/cache" -o Acquire::Languages=none -o APT::Sandbox::User=root
+    -o Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false)
+  "${apt[@]}" update
+  (cd "$work/packages" && "${apt[@]}" download "$@")
+  for archive in "$work"/packages/*.deb; do dpkg-deb -x "$archive" "$work/root"; done
+}
+
+keep() { # FOLDER PLACE: whole or not at all
+  mkdir -p "$(dirname "$2")"
+  cp -a "$1" "$2.$$"
+  mv -T "$2.$$" "$2" 2> /dev/null || rm -rf "$2.$$" # another one was faster
+}

@@ -1,0 +1,26 @@
+/** A host whose cores are busy: it answers, but takes its time. */
+import { afterEach, expect, test } from 'vitest';
+import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
+import { parseFrame } from '../../src/lxd/parse/frame.ts';
+import { parseMember } from '../../src/lxd/parse/member.ts';
+import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { servingMember, type MemberRoot } from '../support/member-root.ts';
+
+const roots: MemberRoot[] = [];
+
+afterEach(() => {
+  for (const root of roots.splice(0)) root.dispose();
+});
+
+test('is waited for: without its answers nobody could say which LXD is installed, nor which instances run', () => {
+  const root = servingMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+  roots.push(root);
+  root.put('answers/snap.list.sh', 'sleep 5\n');
+  root.standIn('grep', '#!/bin/sh\ncase $1 in -aosHzE) sleep 4 ;; esac\nPATH=/usr/bin:/bin exec grep "$@"\n');
+  const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
+  if (!frame.ok) throw new Error(frame.error.text);
+  const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
+  const { facts } = parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context });
+  expect(facts.snap).toMatchObject({ version: '5.21.2-2f4ba6b', revision: '30131' });
+  expect(facts.instances?.running.map(({ name }) => name)).toEqual(['web1', 'vm1']);
+});

@@ -1,0 +1,98 @@
+/**
+ * snapd's REST API, in the form that its own client reads (canonical/snapd, client/change.go and packages.go). Derived from that source, not
+ * captured. What is no whole answer leaves the tables of `snap` in force.
+ */
+import { describe, expect, test } from 'vitest';
+import type { SnapFacts } from '../../../src/domain/facts/observation.ts';
+import type { Parts } from '../../../src/lxd/parse/part.ts';
+import { parseSnapChanges, withHolds } from '../../../src/lxd/parse/snap.ts';
+
+function parts(texts: Readonly<Record<string, unknown>>): Parts {
+  const encode = (value: unknown) =>
+    new TextEncoder().encode(typeof value === 'string' ? value : JSON.stringify(value));
+  return new Map(Object.entries(texts).map(([name, value]) => [name, { code: 0, bytes: encode(value) }]));
+}
+
+function sync(result: unknown): unknown {
+  return { type: 'sync', 'status-code': 200, status: 'OK', result };
+}
+
+const CHANGES = [
+  {
+    id: '12',
+    kind: 'auto-refresh',
+    summary: 'Auto-refresh snap "lxd"',
+    status: 'Error',
+    ready: true,
+    err: 'cannot perform the following tasks:\n- Run configure hook of "lxd" snap if present',
+    'spawn-time': '2026-11-23T04:10:00.123456789Z',
+    'ready-time': '2026-11-23T05:12:00+01:00',
+  },
+  {
+    id: '9',
+    kind: 'refresh-snap',
+    summary: 'Refresh "lxd" snap',
+    status: 'Doing',
+    ready: false,
+    tasks: [{ id: '90', summary: 'Download snap "lxd"', status: 'Doing', progress: { done: 1, total: 2, label: '' } }],
+    'spawn-time': '2026-11-23T04:00:00Z',
+    'ready-time': '0001-01-01T00:00:00Z',
+  },
+];
+const TABLE =
+  'ID  Status  Spawn  Ready  Summary\n7  Done  today at 07:20 UTC  today at 07:21 UTC  Refresh "lxd" snap\n';
+
+describe('changes', () => {
+  test('come with their times and why they failed, oldest first', () => {
+    const [old, failed] = unwrap(parts({ 'snapd-changes': sync(CHANGES), changes: TABLE }));
+    expect(old).toMatchObject({ id: '9', status: 'Doing', begun: Date.UTC(2026, 10, 23, 4), ended: null, error: null });
+    expect(failed).toMatchObject({ id: '12', status: 'Error', ended: Date.UTC(2026, 10, 23, 4, 12) });
+    expect(failed?.error).toContain('configure hook');
+  });
+
+  test('none is an answer, too', () => {
+    expect(unwrap(parts({ 'snapd-changes': sync([]), changes: TABLE }))).toEqual([]);
+  });
+
+  test.each([
+    ['an error', { type: 'error', 'status-code': 401, result: { message: 'access denied' } }],
+    ['a cut answer', JSON.stringify(sync(CHANGES)).slice(0, 400)],
+    ['one change that is none', sync([...CHANGES, { id: 'x' }])],
+  ])('after %s the table is read', (_, answer) => {
+    expect(unwrap(parts({ 'snapd-changes': answer, changes: TABLE })).map(({ id }) => id)).toEqual(['7']);
+  });
+
+  function unwrap(given: Parts) {
+    const parsed = parseSnapChanges(given);
+    if (!parsed.ok) throw new Error(parsed.error.text);
+    return parsed.value;
+  }
+});
+
+describe('the snap', () => {
+  const listed: SnapFacts = {
+    version: '5.21.2-2f4ba6b',
+    revision: '30131',
+    tracking: '5.21/stable',
+    held: true,
+    inCohort: false,
+    disabled: false,
+    broken: false,
+  };
+  const snap = { name: 'lxd', status: 'active', version: '5.21.2-2f4ba6b', revision: '30131' };
+  const now = Date.UTC(2026, 10, 23);
+
+  test('a hold has an end where snapd says so, and the later of two counts', () => {
+    const answer = sync({ ...snap, hold: '2026-11-24T00:00:00Z' });
+    expect(withHolds(listed, parts({ 'snapd-snap': answer }), now).heldUntil).toBe(Date.UTC(2026, 10, 24));
+    const both = parts({ 'snapd-snap': answer, hold: '2026-11-30T00:00:00Z\n' });
+    expect(withHolds(listed, both, now).heldUntil).toBe(Date.UTC(2026, 10, 30));
+    expect(withHolds(listed, parts({ 'snapd-snap': answer, hold: 'forever\n' }), now)).not.toHaveProperty('heldUntil');
+    expect(withHolds(listed, parts({}), now)).toEqual(listed);
+  });
+
+  test('a broken one says why', () => {
+    const answer = sync({ ...snap, broken: 'cannot find installed snap "lxd" at revision 30131' });
+    expect(withHolds({ ...listed, broken: true }, parts({ 'snapd-snap': answer }), now).brokenWhy).toContain('30131');
+  });
+});

@@ -1,0 +1,252 @@
+/** Laying a revision ready, on a member that is a directory, with small stand-ins for snapd and unsquashfs. */
+import { createHash } from 'node:crypto';
+import { afterEach, describe, expect, test } from 'vitest';
+import type { MemberFacts } from '../../src/domain/facts/observation.ts';
+import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
+import { parseFrame } from '../../src/lxd/parse/frame.ts';
+import { parseMember } from '../../src/lxd/parse/member.ts';
+import { compileProbe } from '../../src/lxd/probe-script.ts';
+import {
+  STAGE,
+  STAGING_PROGRESS,
+  STAGING_S,
+  UNSTAGE,
+  stageText,
+  stagingProgressText,
+  unstageText,
+} from '../../src/lxd/staging.ts';
+import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
+import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
+import type { MemberRoot } from '../support/member-root.ts';
+import { createStepMembers } from '../support/step-members.ts';
+
+const members = createStepMembers();
+const UPGRADE = 'var/lib/lockstep/upgrade';
+const MARKER = 'var/snap/lxd/common/lockstep/marker';
+const STORE_FILE = 'the bytes of a snap';
+const HASH = createHash('sha256').update(STORE_FILE).digest('hex');
+const NAMES = releaseTable.extensionNames('5.21.2');
+
+afterEach(() => {
+  members.dispose();
+});
+
+/** `store` holds the snap; a `cut` is where a download ends the first time. */
+const SNAP = `#!/bin/sh
+printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+cd "$LOCKSTEP_ROOT"
+case $1 in
+  list) printf 'Name  Version  Rev  Tracking  Publisher  Notes\\nlxd  5.21.2-x  30131  5.21/stable  canonical  -\\n' ;;
+  changes) if [ -e change ]; then cat change; else echo 'error: no changes found' >&2; exit 1; fi ;;
+  get) if [ -e proxy ]; then cat proxy; else echo 'error: snap "core" has no "proxy" configuration option' >&2; exit 1; fi ;;
+  known) echo 'type: snap-revision' ;;
+  version) printf 'snap    2.68.3\\nsnapd   2.68.3+ubuntu24.04\\nseries  16\\n' ;;
+  download)
+    revision=\${3#--revision=} to=\${4#--target-directory=}
+    [ -e refusal ] && { cat refusal >&2; exit 1; }
+    if [ -e cut ]; then rm cut; head -c 5 store >"$to/lxd_$revision.snap.partial"; echo 'error: unexpected EOF' >&2; exit 1; fi
+    rm -f "$to/lxd_$revision.snap.partial"
+    cp store "$to/lxd_$revision.snap"; echo assertions >"$to/lxd_$revision.assert" ;;
+esac
+`;
+
+/** Unpacks what lies in `snap-content`, whatever it is asked for. */
+const UNSQUASHFS = `#!/bin/sh
+printf 'unsquashfs %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+while [ "$1" != -d ]; do shift; done
+mkdir -p "$2" && cp -r "$LOCKSTEP_ROOT/snap-content/." "$2"
+`;
+
+const SNAP_YAML = `name: lxd
+base: core24
+version: '5.21.4-1374f39'
+assumes:
+- snapd2.75
+summary: needs snapd9.9 to be read wrongly
+`;
+
+function member(): MemberRoot {
+  const root = members.serving();
+  root.standIn('snap', SNAP);
+  root.standIn('unsquashfs', UNSQUASHFS);
+  root.put('store', STORE_FILE);
+  root.put('snap/core24/current/x', '');
+  root.put('snap-content/meta/snap.yaml', SNAP_YAML);
+  const binary = buildLxdBinary({ names: NAMES, globalSchema: 73, localSchema: 43, version: '5.21.4' });
+  root.put('snap-content/sbin/lxd', binary, 0o755);
+  return root;
+}
+
+function say(root: MemberRoot, kind: string, text: string): StepResult {
+  const ran = root.run(text);
+  return parseStepResult(kind, ran.stdout, ran.code ?? -1);
+}
+
+const stage = (root: MemberRoot, revision = '33000'): StepResult => say(root, STAGE, stageText({ revision }));
+const progress = (root: MemberRoot): StepResult => say(root, STAGING_PROGRESS, stagingProgressText());
+const unstage = (root: MemberRoot): StepResult => say(root, UNSTAGE, unstageText());
+
+function look(root: MemberRoot): MemberFacts {
+  const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
+  if (!frame.ok) throw new Error(frame.error.text);
+  const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
+  return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;
+}
+
+const downloads = (root: MemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
+
+describe('staging', () => {
+  test('lays the snap ready, and the probe reads it as a fact with its binary measured', () => {
+    const root = member();
+    expect(look(root).staged).toBeNull();
+    expect(progress(root)).toMatchObject({ status: 'done', values: { at: 'nothing' } });
+    expect(stage(root)).toMatchObject({ status: 'done', values: { revision: '33000', sha256: HASH } });
+    expect(progress(root)).toMatchObject({ values: { at: 'staged', bytes: String(STORE_FILE.length) } });
+    const facts = look(root);
+    expect(facts.staged).toEqual({
+      revision: '33000',
+      version: '5.21.4-1374f39',
+      sha256: HASH,
+      bytes: STORE_FILE.length,
+      base: 'core24',
+      hasBase: true,
+      snapdWanted: '2.75',
+      snapd: '2.68.3+ubuntu24.04',
+      isSnapdTooOld: true,
+      localBuckets: null,
+      certificateUntil: null,
+    });
+    expect(facts.binaries.find(({ revision }) => revision === '33000')).toMatchObject({
+      extensions: NAMES.length,
+      schema: 73,
+      localSchema: 43,
+      path: `/${UPGRADE}/read/sbin/lxd`,
+    });
+  });
+
+  test('asked for again it fetches nothing, and sees that the base has been installed meanwhile', () => {
+    const root = member();
+    root.remove('snap/core24');
+    stage(root);
+    expect(look(root).staged?.hasBase).toBe(false);
+    root.put('snap/core24/current/x', '');
+    expect(stage(root)).toMatchObject({ status: 'already', values: { sha256: HASH } });
+    expect(downloads(root).length).toBe(1);
+    expect(look(root).staged?.hasBase).toBe(true);
+  });
+
+  test('goes on after a download that was cut off', () => {
+    const root = member();
+    root.put('cut', '');
+    expect(stage(root)).toMatchObject({ status: 'done' });
+    expect(downloads(root).length).toBe(2);
+  });
+
+  test('of another revision takes the first one away', () => {
+    const root = member();
+    stage(root);
+    stage(root, '33001');
+    expect(root.has(`${UPGRADE}/lxd_33000.snap`)).toBe(false);
+    expect(look(root).staged?.revision).toBe('33001');
+  });
+
+  test('takes a revision that snapd still keeps from the disk', () => {
+    const root = member();
+    root.put('var/lib/snapd/snaps/lxd_33000.snap', STORE_FILE);
+    expect(stage(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+    expect(downloads(root)).toEqual([]);
+  });
+
+  test('goes on where a change can’t end, since LXD waits for the others with that very revision', () => {
+    const root = member();
+    root.put('change', 'ID Status Spawn Ready Summary\n8 Doing a - Refresh\n');
+    expect(stage(root, '30131')).toMatchObject({ status: 'done' });
+  });
+
+  test('asks snapd itself for the file where it has a proxy, and goes on after a break', () => {
+    const root = member();
+    root.put('proxy', 'Key Value\nproxy.store x\n');
+    const hex = '00ff10'.repeat(16);
+    root.standIn(
+      'curl',
+      `#!/bin/sh
+printf 'curl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+while [ $# -gt 0 ]; do case $1 in -o) out=$2 ;; -D) heads=$2 ;; esac; shift; done
+[ -n "\${heads-}" ] || { printf 503; exit; }
+printf 'HTTP/1.1 200 OK\\r\\nSnap-Sha3-384: ${hex}\\r\\nSnap-Download-Token: abc\\r\\n\\r\\n' >"$heads"
+if [ -s "$out" ]; then tail -c +6 "$LOCKSTEP_ROOT/store" >>"$out"; else head -c 5 "$LOCKSTEP_ROOT/store" >"$out"; exit 18; fi
+`,
+    );
+    expect(stage(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+    expect(downloads(root)).toEqual([]);
+    const asked = root.calls().filter((call) => call.includes('/v2/download'));
+    expect(asked.map((call) => call.includes('"resume-token":"abc"'))).toEqual([false, true]);
+    const key = Buffer.from(hex, 'hex').toString('base64url');
+    expect(root.calls()).toContain(`snap known --remote snap-revision snap-sha3-384=${key}`);
+  });
+
+  test('counts the buckets that lie on members', () => {
+    const root = member();
+    root.standIn(
+      'curl',
+      `#!/bin/sh\ncase "$*" in *storage_buckets*) echo '{"metadata":{"Results":[{"rows":[[2]]}]}}' ;; *) printf 200 ;; esac\n`,
+    );
+    stage(root);
+    expect(root.read(`${UPGRADE}/staged`)).toContain('local-buckets=2\n');
+  });
+
+  test.each([
+    ['a change is under way', { change: 'ID Status Spawn Ready Summary\n8 Doing a - Refresh\n' }, 'change-in-progress'],
+    ['the store has no such revision', { refusal: 'error: no snap revision available as specified\n' }, 'no-revision'],
+    ['a run is at work with what lies there', { [`${UPGRADE}/prepared`]: 'x\n', [MARKER]: 'x\n' }, 'in-use'],
+  ])('is refused where %s', (_, files, reason) => {
+    const root = member();
+    for (const [name, content] of Object.entries(files)) root.put(name, content);
+    expect(stage(root)).toMatchObject({ status: 'refused', values: { reason } });
+    expect(look(root).staged).toBeNull();
+  });
+
+  test('is refused where there is no room for the file, snapd’s copy and the binary', () => {
+    const root = member();
+    root.standIn(
+      'stat',
+      '#!/bin/sh\ncase "$*" in *"%a %S"*) echo "50000 4096" ;; *) exec /usr/bin/stat "$@" ;; esac\n',
+    );
+    expect(stage(root)).toMatchObject({
+      status: 'refused',
+      values: { reason: 'disk-low', place: 'lockstep' },
+    });
+    expect(downloads(root)).toEqual([]);
+  });
+
+  test('has a limit of its own on the member', () => {
+    expect(stageText({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_S} sh`);
+    expect(stageText({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');
+  });
+
+  test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('is never compiled for the revision %j', (revision) => {
+    expect(() => stageText({ revision })).toThrow('not a snap revision');
+  });
+});
+
+describe('taking it away', () => {
+  test('leaves nothing, and again nothing', () => {
+    const root = member();
+    stage(root);
+    expect(unstage(root)).toMatchObject({ status: 'done' });
+    expect(root.has(UPGRADE)).toBe(false);
+    expect(unstage(root)).toMatchObject({ status: 'already' });
+  });
+
+  test('does not pull it from under a run, and puts back what a run left that is gone', () => {
+    const root = member();
+    stage(root);
+    root.put(`${UPGRADE}/prepared`, 'store=ours\nchannel=5.21/stable\ncohort=yes\n');
+    root.put(MARKER, 'x\n');
+    expect(unstage(root)).toMatchObject({ status: 'refused', values: { reason: 'in-use' } });
+    root.remove(MARKER);
+    expect(unstage(root)).toMatchObject({ status: 'done' });
+    expect(root.calls()).toContain('snap unset system store.access');
+    expect(root.calls()).toContain('snap switch lxd --cohort=+');
+  });
+});

@@ -1,0 +1,229 @@
+/** What an upgrade does on one member, with a small snapd that keeps its state in files. */
+import { createHash } from 'node:crypto';
+import { afterEach, describe, expect, test } from 'vitest';
+import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { MemberRoot } from '../support/member-root.ts';
+import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+
+const members = createStepMembers();
+const UPGRADE = 'var/lib/lockstep/upgrade';
+const NEW = 'the new snap';
+const SHA256 = createHash('sha256').update(NEW).digest('hex');
+
+afterEach(() => {
+  members.dispose();
+});
+
+/** `rev`, `notes`, `channel` and `store` are its state; an installed file takes two looks, and `hangs` keeps the change open. */
+const SNAP = `#!/bin/sh
+printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+cd "$LOCKSTEP_ROOT"
+case $1 in
+  list) printf 'Name  Version  Rev  Tracking  Publisher  Notes\\nlxd  5.21.3-x  %s  %s  canonical  %s\\n' "$(cat rev)" "$(cat channel)" "$(cat notes)" ;;
+  changes)
+    left=$(cat change)
+    [ "$left" = none ] && { echo 'error: no changes found' >&2; exit 1; }
+    status=Doing
+    if [ "$left" -gt 0 ]; then echo $((left - 1)) >change
+    elif [ -e fails ]; then status=Error; rm fails
+    else cat end >rev; [ -e hangs ] || status=Done; fi
+    [ "$status" = Doing ] || echo none >change
+    printf 'ID  Status  Spawn  Ready  Summary\\n8  %s  a  -  Install "lxd" snap from file\\n' "$status" ;;
+  install)
+    [ "$(cat change)" = none ] || { echo 'error: snap "lxd" has "install-snap" change in progress' >&2; exit 10; }
+    [ -e refusal ] && { cat refusal >&2; rm refusal; exit 1; }
+    echo 1 >change; echo held >notes; echo 8 ;;
+  get) if [ -s store ]; then cat store; else echo 'error: snap "core" has no "store.access" configuration option' >&2; exit 1; fi ;;
+  set) echo offline >store ;;
+  unset) rm -f store ;;
+  switch) case $3 in --channel=*) echo "\${3#--channel=}" >channel ;; *) echo in-cohort,held >notes ;; esac ;;
+esac
+`;
+
+const SYSTEMCTL = `#!/bin/sh
+printf 'systemctl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+cd "$LOCKSTEP_ROOT"
+case $1 in
+  show) echo ActiveState=active ;;
+  stop) [ -e timer ] || exit 5; rm timer ;;
+  is-active) [ -e timer ] || exit 4 ;;
+esac
+`;
+
+const SYSTEMD_RUN = `#!/bin/sh
+printf 'systemd-run %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+[ ! -e "$LOCKSTEP_ROOT/timer" ] || exit 1
+: >"$LOCKSTEP_ROOT/timer"
+`;
+
+const CHECK: StepCall = { kind: 'check-staged', revision: '33000', sha256: SHA256, waitS: 1 };
+const PREPARE: StepCall = { kind: 'prepare-upgrade', revision: '33000' };
+const INSTALL: StepCall = { kind: 'install-staged', revision: '33000', waitS: 20 };
+const VERIFY: StepCall = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
+const TIDY: StepCall = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
+
+function staged(): MemberRoot {
+  const root = members.serving();
+  root.standIn('snap', SNAP);
+  root.standIn('systemctl', SYSTEMCTL);
+  root.standIn('systemd-run', SYSTEMD_RUN);
+  root.put('rev', '30131\n');
+  root.put('end', '33000\n');
+  root.put('change', 'none\n');
+  root.put('notes', 'in-cohort,held\n');
+  root.put('channel', '5.21/stable\n');
+  root.put('var/lib/snapd/snaps/lxd_30131.snap', 'the old snap');
+  root.put(`${UPGRADE}/lxd_33000.snap`, NEW);
+  root.put(`${UPGRADE}/lxd_33000.assert`, 'assertions');
+  root.put(`${UPGRADE}/staged`, 'revision=33000\n');
+  return root;
+}
+
+const called = (root: MemberRoot, word: string) => root.calls().filter((call) => call.includes(word));
+
+describe('the look before', () => {
+  test('passes where the approved file lies and snapd is free, and changes nothing', () => {
+    const root = staged();
+    expect(runStep(root, CHECK)).toMatchObject({ status: 'done' });
+    expect(called(root, 'snap install')).toEqual([]);
+  });
+
+  test('refuses another file, a change under way and an open session, each by its name', () => {
+    const root = staged();
+    root.put('change', '90\n');
+    expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'change-in-progress' } });
+    root.put('change', 'none\n');
+    root.put('proc/77/cgroup', '0::/user.slice/snap.lxd.lxc-1.scope\n');
+    root.put('proc/77/cmdline', 'lxc\0exec\0web\0');
+    expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'session', command: 'exec' } });
+    root.put(`${UPGRADE}/lxd_33000.snap`, 'something else');
+    expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'other-file' } });
+  });
+
+  test('is never compiled for what is no hash', () => {
+    expect(() => runStep(staged(), { ...CHECK, sha256: '$(id)' })).toThrow('not a hash');
+  });
+});
+
+describe('preparing', () => {
+  test('keeps the old file, closes the store with a timer on it, and does it once', () => {
+    const root = staged();
+    expect(lookAt(root, PREPARE)).toBe('not-done');
+    expect(runStep(root, PREPARE)).toMatchObject({ status: 'done', values: { store: 'ours' } });
+    expect(root.read('store')).toBe('offline\n');
+    expect(root.has('timer')).toBe(true);
+    expect(root.read(`${UPGRADE}/lxd_30131.snap`)).toBe('the old snap');
+    expect(lookAt(root, PREPARE)).toBe('done');
+    expect(runStep(root, PREPARE)).toMatchObject({ status: 'done', values: { store: 'ours' } });
+    expect(root.read(`${UPGRADE}/prepared`)).toBe('store=ours\nchannel=5.21/stable\ncohort=yes\n');
+  });
+
+  test('leaves a store that somebody else has closed, also at the end', () => {
+    const root = staged();
+    root.put('store', 'offline\n');
+    expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'closed' } });
+    expect(called(root, 'systemd-run')).toEqual([]);
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(root.read('store')).toBe('offline\n');
+  });
+
+  test('follows another channel, which goes back where no new LXD came', () => {
+    const root = staged();
+    runStep(root, { ...PREPARE, channel: '6/stable' });
+    expect(root.read('channel')).toBe('6/stable\n');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(root.read('channel')).toBe('5.21/stable\n');
+    expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
+    expect(() => runStep(root, { ...PREPARE, channel: "x'; id" })).toThrow('not a channel');
+  });
+});
+
+describe('installing', () => {
+  test('asks snapd once, and ends when LXD answers, though the change does not', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.put('hangs', '');
+    expect(lookAt(root, INSTALL)).toBe('not-done');
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'done', values: { revision: '33000', change: '8' } });
+    expect(lookAt(root, INSTALL)).toBe('done');
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'already' });
+    expect(called(root, 'snap install').length).toBe(1);
+    expect(root.read(`${UPGRADE}/prepared`)).toContain('instances=2\n');
+  });
+
+  test('closes the store again where the timer had opened it', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.remove('store');
+    root.remove('timer');
+    runStep(root, INSTALL);
+    expect(root.read('store')).toBe('offline\n');
+  });
+
+  test('asks once more after a change that failed, and after a session', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.put('fails', '');
+    root.put('refusal', 'error: cannot install snap file: snap "lxd" has running apps (lxc),\n       pids: 2554\n');
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'done' });
+    expect(called(root, 'snap install').length).toBe(3);
+  });
+
+  test('never without its preparation, and never unsigned', () => {
+    const root = staged();
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'refused', values: { reason: 'not-prepared' } });
+    runStep(root, PREPARE);
+    root.put('refusal', 'error: cannot find signatures with metadata for snap/component\n');
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'refused', values: { reason: 'no-signature' } });
+    expect(called(root, 'dangerous')).toEqual([]);
+  });
+});
+
+describe('the first member', () => {
+  test('is good where LXD stays up and as many instances run', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    runStep(root, INSTALL);
+    expect(runStep(root, VERIFY)).toMatchObject({ status: 'done', values: { instances: '2' } });
+    root.remove('proc/4300');
+    root.remove('proc/4301');
+    expect(runStep(root, VERIFY)).toMatchObject({ status: 'failed', values: { reason: 'instances' } });
+  });
+});
+
+describe('tidying up', () => {
+  test('opens the store, gives the cohort back and leaves nothing', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    runStep(root, INSTALL);
+    root.put('change', 'none\n');
+    expect(lookAt(root, TIDY)).toBe('not-done');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(root.read('notes')).toBe('in-cohort,held\n');
+    expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
+    expect(lookAt(root, TIDY)).toBe('done');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'already' });
+  });
+
+  test('leaves a member that serves beside a higher one to its timer: LXD would refresh itself at once', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.standIn(
+      'curl',
+      `#!/bin/sh\ncase "$*" in *'FROM nodes'*) echo '{"metadata":{"Results":[{"rows":[[2]]}]}}' ;; *) printf 200 ;; esac\n`,
+    );
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
+    root.put(`${UPGRADE}/lxd_33000.snap`, NEW);
+    expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
+  });
+
+  test('opens the store also while a change hangs on an LXD that waits', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.put('change', '900\n');
+    root.answer('curl.ready.code', '503');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { left: 'cohort' } });
+    expect(root.has('store')).toBe(false);
+  });
+});

@@ -1,0 +1,15 @@
+/** Whether something grows: the median of the slopes between all pairs of samples, which a few odd ones don't move (Theil and Sen). */
+import { median } from '../bench/stats.ts';
+
+export interface Sample {
+  readonly day: number;
+  readonly value: number;
+}
+
+/** Per day; 0 for fewer than two samples. */
+export function growthPerDay(samples: readonly Sample[]): number {
+  const slopes = samples.flatMap((one, index) =>
+    samples.slice(index + 1).map((other) => (other.value - one.value) / (other.day - one.day)),
+  );
+  return slopes.length === 0 ? 0 : median(slopes);
+}

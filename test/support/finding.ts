@@ -1,0 +1,8 @@
+/** A finding of any kind, for those who decide by kind, severity and members. It has no words. */
+import type { Finding, FindingKind, Severity } from '../../src/domain/finding/finding.ts';
+import { requireMemberName } from '../../src/domain/base/ids.ts';
+
+export function aFinding(kind: FindingKind, severity: Severity, ...names: readonly string[]): Finding {
+  const members = names.map(requireMemberName);
+  return { kind, severity, members, evidence: [], extensionsMissing: [], way: { act: '', command: null } } as Finding;
+}

@@ -1,0 +1,53 @@
+#!/bin/sh
+# own-system.sh FOLDER: a copy of this machine with systemd as its init and no network but its own loopback. Needs root. What is
+# changed in it is in memory alone and gone when this process ends. FOLDER is empty and stays so.
+set -eu
+folder=$1
+if [ "${2:-}" != inside ]; then
+  # systemd wants a group of its own for the services that it starts.
+  groups=/sys/fs/cgroup
+  [ ! -d $groups/unified ] || groups=$groups/unified
+  group=$groups/$(basename "$folder")
+  mkdir "$group"
+  echo $$ > "$group/cgroup.procs"
+  exec unshare --mount --pid --uts --ipc --cgroup --net --fork --kill-child --propagation private "$0" "$folder" inside
+fi
+
+mount -t tmpfs -o mode=755 tmpfs "$folder"
+mkdir "$folder/upper" "$folder/work" "$folder/root"
+mount -t overlay -o "lowerdir=/,upperdir=$folder/upper,workdir=$folder/work" overlay "$folder/root"
+cd "$folder/root"
+mount -t proc proc proc
+mount -t sysfs sysfs sys
+mount -t cgroup2 cgroup2 sys/fs/cgroup
+mount -t tmpfs -o mode=755 tmpfs dev
+for device in null zero full random urandom tty; do
+  touch dev/$device
+  mount --bind /dev/$device dev/$device
+done
+mkdir dev/pts dev/shm
+mount -t devpts -o newinstance,ptmxmode=0666 devpts dev/pts
+ln -s pts/ptmx dev/ptmx
+ln -s /proc/self/fd dev/fd
+mount -t tmpfs -o mode=755 tmpfs run
+mount -t tmpfs -o mode=1777 tmpfs tmp
+
+# Nothing that this machine has of its own is started, and nothing that would touch its hardware or kernel.
+rm -rf etc/systemd/system/*.wants
+# What keeps packages from starting and stopping services where there is no init.
+rm -f usr/sbin/policy-rc.d
+: > etc/fstab
+ln -sf /lib/systemd/system/basic.target etc/systemd/system/default.target
+for unit in systemd-udevd.service systemd-udevd-control.socket systemd-udevd-kernel.socket systemd-udev-trigger.service \
+  systemd-sysctl.service systemd-modules-load.service systemd-binfmt.service systemd-remount-fs.service \
+  proc-sys-fs-binfmt_misc.automount dev-hugepages.mount; do
+  ln -sf /dev/null etc/systemd/system/$unit
+done
+
+mkdir -p old
+pivot_root . old
+umount -l /old
+# As systemd has it on a real machine: a service sees the credentials that are mounted for it.
+mount --make-rshared /
+ip link set lo up
+exec env -i container=lockstep-test PATH="$PATH" /lib/systemd/systemd --system --log-target=null --show-status=0

@@ -1,0 +1,17 @@
+/** Programs of the host that some tests are about. Where one is missing its tests are skipped, and the end of the suite says so. */
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+/** Program → the package of Debian that has it. */
+export const PROGRAMS = { 'systemd-analyze': 'systemd', promtool: 'prometheus' } as const;
+
+export function hasProgram(name: keyof typeof PROGRAMS): boolean {
+  return (process.env['PATH'] ?? '').split(delimiter).some((folder) => {
+    try {
+      accessSync(join(folder, name), constants.X_OK);
+      return true;
+    } catch {
+      return false;
+    }
+  });
+}

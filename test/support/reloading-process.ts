@@ -1,0 +1,38 @@
+/**
+ * A process that has a data directory as the service has it, and reloads as the service does, but connects to nothing. Arguments: the
+ * data directory, `clusters.yaml`, and `old` for one that knows no reloading.
+ */
+import { openStore } from '../../src/adapters/sqlite/open-store.ts';
+import { createReloading } from '../../src/cli/reloading.ts';
+import { onSignals } from '../../src/cli/signals.ts';
+import { loadConfig } from '../../src/config/load.ts';
+import { createMemoryLog } from './ssh/system.ts';
+
+const [dataDir = '', clustersPath = '', age] = process.argv.slice(2);
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const read = () => loadConfig({ cwd: dataDir, env: {}, clusters: 'required', clustersPath });
+
+const opened = openStore({ dataDir, command: 'lockstep start', clock: { nowMs: () => Date.now() } });
+const loaded = read();
+if (!opened.ok || !loaded.ok) throw new Error(JSON.stringify([opened, loaded]));
+const store = opened.value;
+const config = loaded.value;
+const log = createMemoryLog();
+const reloading = createReloading({
+  config,
+  clusters: [...config.clusters],
+  dataDir,
+  read,
+  log,
+  say,
+  onReload: () => undefined,
+});
+const stop = onSignals({ interrupts: true, onHangup: () => reloading.request() });
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the service that is used
+if (age !== 'old') reloading.begin({ lockstep: { store }, reconfigured: () => say('reconfigured') } as never);
+const alive = setInterval(() => undefined, 1000);
+stop.addEventListener('abort', () => {
+  clearInterval(alive);
+  say('ended');
+});
+say('ready');

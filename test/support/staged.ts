@@ -1,0 +1,28 @@
+/** A member on which a build lies ready for an upgrade. */
+import type { StagedFacts } from '../../src/domain/facts/observation.ts';
+import { BUILDS, type BuildName } from './builds.ts';
+import { NOW } from './observation.ts';
+import type { MemberSpec } from './observation-spec.ts';
+
+export function staged(build: BuildName, other: Partial<StagedFacts> = {}): Pick<MemberSpec, 'kept' | 'facts'> {
+  const { revision, version } = BUILDS[build];
+  return {
+    kept: [build],
+    facts: {
+      staged: {
+        revision,
+        version,
+        sha256: revision.padEnd(64, '0'),
+        bytes: 120_000_000,
+        base: 'core24',
+        hasBase: true,
+        snapdWanted: '2.39',
+        snapd: '2.68.3',
+        isSnapdTooOld: false,
+        localBuckets: 0,
+        certificateUntil: NOW + 86_400_000,
+        ...other,
+      },
+    },
+  };
+}

@@ -1,0 +1,64 @@
+/** A store that has a newer LXD, and members that take it: what an upgrade asks for before there is a plan. */
+import type { AppDeps } from '../../src/app/call/deps.ts';
+import type { ClusterObservation, StagedFacts } from '../../src/domain/facts/observation.ts';
+import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
+import type { Session, Staging } from '../../src/domain/facts/staging.ts';
+import { BUILDS, type BuildName } from './builds.ts';
+import { binaryOf } from './observation-spec.ts';
+
+export const SNAP_HASH = 'a'.repeat(64);
+
+export function offered(build: BuildName): OfferAnswer {
+  const { version, revision } = BUILDS[build];
+  return { kind: 'offered', version, revision };
+}
+
+/** As a look sees members on which that build lies ready. */
+export function withStaged(observation: ClusterObservation, build: BuildName): ClusterObservation {
+  const { revision, version } = BUILDS[build];
+  const facts: StagedFacts = {
+    revision,
+    version,
+    sha256: SNAP_HASH,
+    bytes: 120_000_000,
+    base: 'core24',
+    hasBase: true,
+    snapdWanted: null,
+    snapd: '2.68',
+    isSnapdTooOld: false,
+    localBuckets: 0,
+    certificateUntil: null,
+  };
+  const members = observation.members.map((one) =>
+    one.facts === null
+      ? one
+      : { ...one, facts: { ...one.facts, staged: facts, binaries: [...one.facts.binaries, binaryOf(build)] } },
+  );
+  return { ...observation, members };
+}
+
+export interface StagingOptions {
+  readonly build: BuildName;
+  /** The members look different once it lies ready. */
+  readonly onStaged: (build: BuildName) => void;
+  readonly sessions?: readonly Session[];
+}
+
+/** Every member is half way, and then has it. */
+export function aStaging({ build, onStaged, sessions = [] }: StagingOptions): Pick<AppDeps, 'offers' | 'stager'> {
+  const half: Staging = { kind: 'under-way', bytes: 54_000_000, of: 120_000_000 };
+  const ready: Staging = { kind: 'ready', version: BUILDS[build].version, sha256: SNAP_HASH };
+  return {
+    offers: { read: async () => offered(build), channels: async () => [] },
+    stager: {
+      async stage({ revisions, onProgress }) {
+        const names = [...revisions.keys()];
+        onProgress(new Map(names.map((name, index) => [name, index === 0 ? ready : half])));
+        onStaged(build);
+        return new Map(names.map((name) => [name, ready]));
+      },
+      sessions: async () => sessions,
+      unstage: async () => [],
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** What is said of a version or a revision whose numbers are not known, or are not those of its release. */
+import { expect, test } from 'vitest';
+import type { CheckReason } from '../../src/domain/says/check.ts';
+import { checkWords } from '../../src/words/check.ts';
+
+test.each<readonly [CheckReason, string]>([
+  [{ of: 'no-version' }, 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
+  [{ of: 'unlisted' }, 'This version is not in the table of releases, and no number is guessed for it.'],
+  [
+    { of: 'no-binary' },
+    'No member that answered keeps this revision with a binary that could be read, so its number of API extensions is not known.',
+  ],
+  [
+    { of: 'several-binaries' },
+    'Members have different binaries under this revision: revisions are numbered per architecture.',
+  ],
+  [
+    { of: 'several-architectures' },
+    'The members have different architectures, and a revision exists for one of them only: ask for a version instead.',
+  ],
+  [
+    { of: 'other-count', version: '5.0.2', extensions: 320, usual: 318 },
+    'The build of 5.0.2 on the members has 320 API extensions, not the 318 of the release.',
+  ],
+  [{ of: 'not-downloaded' }, 'Not every member keeps this revision: snapd must download it there first.'],
+])('%o', (reason, words) => {
+  expect(checkWords(reason)).toBe(words);
+});
