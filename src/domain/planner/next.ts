@@ -29,10 +29,12 @@ export function nextOf(view: PlannerView, { reasons, possible, usual }: Refused)
     const act: ActSays = { of: 'safe-now', byHand: RULES[possible].byHand?.(view) ?? null };
     return { act, command: commandTo('recover', cluster, { strategy: possible }) };
   }
-  const [named] = reasons.filter(isAboutCluster);
-  const [first] = named === undefined ? usual.filter(isAboutCluster) : [named];
+  const named = reasons.find(isAboutCluster);
+  // No recovery can be planned now, so whoever needs one first is led to what stands against it.
+  const isUsual = named === undefined || named.code === 'recover-first';
+  const first = isUsual ? usual.find(isAboutCluster) : named;
   if (first === undefined) return { act: { of: 'ask-again' }, command: commandTo('recover', cluster) };
-  const started = named === undefined && ASKS_TO_ROLL.has(first.code) ? start(view) : null;
+  const started = isUsual && ASKS_TO_ROLL.has(first.code) ? start(view) : null;
   return started ?? actFor(view, first) ?? explained(view, 'see-why');
 }
 
@@ -147,8 +149,4 @@ const ACTS: Readonly<Partial<Record<RefusalCode, Act>>> = {
   'snapd-too-old': chore('bring-snaps'),
   'local-buckets': chore('move-buckets'),
   'certificate-expired': chore('renew-certificate'),
-  'recover-first': ({ input: { cluster } }) => ({
-    act: { of: 'ask-again' },
-    command: commandTo('recover', cluster.name),
-  }),
 };

@@ -88,3 +88,12 @@ test('a strategy that is no choice leads to what stands against the one that wou
     'What is safe now: /lxd recover prod --strategy patch-in-place',
   );
 });
+
+test('an upgrade of a cluster that is down leads where its recovery leads, also when that is refused', () => {
+  const failed = observationOf({ members: [{ build: '5.0.2', daemon: 'failed', name: 'm1' }], source: 'disk' });
+  expect(plan(failed).kind).toBe('refusal');
+  expect(refusalOf(plan(failed, { strategy: 'upgrade' })).next).toBe(refusalOf(plan(failed)).next);
+  expect(refusalOf(plan(downgradedAll(), { strategy: 'upgrade' })).next).toBe(
+    'What is safe now: /lxd recover prod --strategy patch-in-place',
+  );
+});
