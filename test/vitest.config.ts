@@ -26,6 +26,7 @@ export default defineConfig({
         },
       },
     ],
+    setupFiles: ['test/support/seed.ts'],
     // Modules are loaded once per worker and not once per file, which would cost more than the tests: no file may leave anything
     // behind for the next.
     isolate: false,

@@ -17,6 +17,7 @@ export default defineConfig({
       'test/e2e/console.test.ts',
       'test/lxd/{probe-script,refresh,shell,steps-on-services}.test.ts',
     ],
+    setupFiles: ['test/support/seed.ts'],
     env: { SUITE: 'long' },
     // Each file has one cluster at a time, which keeps a core busy.
     maxWorkers: availableParallelism(),
