@@ -1,6 +1,13 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+
+/** Found and not listed, so that what leaves the short suite can't be forgotten here. */
+const WITH_LONG_PARTS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((name) => /(?<!\.lab|\.root)\.test\.ts$/.test(name))
+  .filter((name) => readFileSync(new URL(name, import.meta.url), 'utf8').includes("/long.ts'"))
+  .map((name) => `test/${name}`);
 
 /**
  * What takes whole recoveries to show, on rehearsal clusters, without root: two installations, two platforms, every repair to its end;
@@ -9,14 +16,7 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
-    include: [
-      'test/**/*.long.test.ts',
-      'test/adapters/ssh/{known-hosts,sshd}.test.ts',
-      'test/app/named.test.ts',
-      'test/cli/audit.test.ts',
-      'test/e2e/console.test.ts',
-      'test/lxd/{probe-script,refresh,shell,steps-on-services}.test.ts',
-    ],
+    include: ['test/**/*.long.test.ts', ...WITH_LONG_PARTS],
     setupFiles: ['test/support/seed.ts'],
     env: { SUITE: 'long' },
     // Each file has one cluster at a time, which keeps a core busy.

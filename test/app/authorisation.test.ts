@@ -17,6 +17,7 @@ import {
   type PolicyName,
   type Row,
 } from './authorisation-table.ts';
+import { LONG } from '../support/long.ts';
 
 const people = Object.keys(PEOPLE) as PersonName[];
 const policies = Object.keys(POLICIES) as PolicyName[];
@@ -37,8 +38,14 @@ const rows: readonly (readonly [string, Row, Attempt['body']])[] = [
 const REFUSED_ALOUD = new Set(['n', 'o', 'c', 'w', 'e', 'g']);
 const DECISIONS: ReadonlySet<PolicyAction | null> = new Set(['approve', 'break-glass']);
 
+/** The long suite tries every cell; the short one all of the defaults, and the first rows that each other policy changes. */
+function rowsUnder(policy: PolicyName): typeof rows {
+  if (LONG || policy === 'defaults') return rows;
+  return rows.filter(([, row]) => expectedOf(row, policy) !== row.defaults).slice(0, 4);
+}
+
 describe.each(policies)('under the policy %s', (policy) => {
-  test.each(rows)('%s', async (_name, row, body) => {
+  test.each(rowsUnder(policy))('%s', async (_name, row, body) => {
     const letters: string[] = [];
     for (const name of people) {
       const done = await attempt({

@@ -15,6 +15,7 @@ import { THEIR_MARKER } from '../support/observation.ts';
 import { deadRow, downgradedAll } from '../support/planning.ts';
 import { loopAll } from '../support/situations.ts';
 import { createWorld } from './world.ts';
+import { tries } from '../support/long.ts';
 
 /** Alice has every role, and a second account that is linked with hers. */
 const ALONE = aCluster({
@@ -67,7 +68,7 @@ test('no person alone brings a run to succeeded, by whatever accounts, words and
         await system.close();
       }
     }),
-    { numRuns: 40, seed: 13 },
+    { numRuns: tries(40), seed: 13 },
   );
   // Where another one had approved, sending again was enough: the promise is not kept by nothing ever ending.
   expect(ended).toBeGreaterThan(0);
@@ -139,7 +140,7 @@ test('nothing that changes a cluster leaves its channel without a card, wherever
         }
       },
     ),
-    { numRuns: 60, seed: 13 },
+    { numRuns: tries(60), seed: 13 },
   );
-  expect(started).toBeGreaterThan(20);
+  expect(started).toBeGreaterThan(tries(20));
 }, 120_000);

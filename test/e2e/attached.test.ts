@@ -18,6 +18,7 @@ import {
   type Running,
 } from './support/chat-world.ts';
 import type { SlackServer } from '../support/slack/server.ts';
+import { longTest } from '../support/long.ts';
 
 const cleanup: Cleanup = [];
 let slack: SlackServer;
@@ -42,7 +43,7 @@ describe.skipIf(process.platform !== 'linux')('a console beside the service', ()
   });
   afterAll(() => closeAll(cleanup));
 
-  test('shows and ends a run that somebody asked for in the chat', async () => {
+  longTest('shows and ends a run that somebody asked for in the chat', async () => {
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await running.recorder.untilHandled(1);
     const seen = await run(as('ben'), 'runs', 'status rehearsal');
@@ -72,7 +73,7 @@ describe.skipIf(process.platform !== 'linux')('a console beside the service', ()
     expect((await run(as('ben'), 'reject')).code).toBe(0);
   });
 
-  test('is told when the service ends under it', async () => {
+  longTest('is told when the service ends under it', async () => {
     const attached = launch(as('ben'), null);
     attached.child.stdin?.write('help\n');
     await attached.printed(/"kind":"help"/);

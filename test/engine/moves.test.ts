@@ -6,6 +6,7 @@ import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 import { aheadOfOne, allAhead, leftBehind, patchedLow, putBack } from '../support/situations.ts';
 import { whyOf } from '../support/why.ts';
+import { sampleOf } from '../support/long.ts';
 
 const LOW_ALL = Array(3).fill(['5.21.2', 387, 'serving']);
 
@@ -88,7 +89,7 @@ const STEPS: readonly (readonly [keyof typeof SITUATIONS, StepKind, string])[] =
   ['planned-downgrade', 'healing-back', 'm1'],
 ];
 
-describe.each(STEPS)('%s, %s on %s', (situation, kind, member) => {
+describe.each(sampleOf(STEPS))('%s, %s on %s', (situation, kind, member) => {
   const at = `${kind}@${member}`;
 
   test.each<[string, Failpoint]>([

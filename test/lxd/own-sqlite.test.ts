@@ -35,6 +35,7 @@ function member(): MemberRoot {
   root.keepOnly(MEMBER_COMMANDS.map(({ name }) => name).filter((name) => name !== 'sqlite3'));
   root.answer('systemctl.show', 'ActiveState=activating\nSubState=auto-restart\nNRestarts=3\n');
   root.put(`${DATABASE}/global/db.bin`, 'full');
+  root.standIn('sleep', '#!/bin/sh\n');
   root.put('rows', ROWS);
   return root;
 }

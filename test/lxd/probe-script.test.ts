@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
@@ -166,6 +166,7 @@ describe('what the probe must not do', () => {
     const root = member();
     root.answer('curl.ready.code', '503');
     root.answer('journalctl.-u', journal);
+    root.standIn('sleep', '#!/bin/sh\n');
     const { facts } = look(root);
     expect(facts).toMatchObject({ ready: 'not-ready', raft: [{ id: 1 }], clusterAddress: '10.0.0.1:8443' });
     expect(facts.nodes?.source).not.toBe('live');
@@ -176,11 +177,12 @@ describe('what the probe must not do', () => {
   });
 
   test('it leaves nothing behind', () => {
-    const before = new Set([...readdirSync('/tmp'), ...(existsSync('/dev/shm') ? readdirSync('/dev/shm') : [])]);
     const root = member();
+    root.put('dev/shm/of-others', '');
+    root.put('answers/snap.list.sh', 'ls "$LOCKSTEP_ROOT/dev/shm" >"$LOCKSTEP_ROOT/meanwhile"\n');
     look(root);
-    const after = [...readdirSync('/tmp'), ...(existsSync('/dev/shm') ? readdirSync('/dev/shm') : [])];
-    expect(after.filter((name) => name.startsWith('lockstep.') && !before.has(name))).toEqual([]);
+    expect(root.read('meanwhile')).toContain('lockstep.');
+    expect(root.run('ls "$LOCKSTEP_ROOT/dev/shm"').stdout.toString()).toBe('of-others\n');
   });
 
   test('no path of LXD or the snap stands in it without the prefix', () => {

@@ -56,6 +56,13 @@ printf 'systemd-run %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 : >"$LOCKSTEP_ROOT/timer"
 `;
 
+/** A second has passed each time it is asked. */
+const FAST_DATE = `#!/bin/sh
+now=$(cat "$LOCKSTEP_ROOT/now" 2>/dev/null || PATH=/usr/bin:/bin date +%s)
+echo $((now + 1)) >"$LOCKSTEP_ROOT/now"
+echo "$now"
+`;
+
 const CHECK: StepCall = { kind: 'check-staged', revision: '33000', sha256: SHA256, waitS: 1 };
 const PREPARE: StepCall = { kind: 'prepare-upgrade', revision: '33000' };
 const INSTALL: StepCall = { kind: 'install-staged', revision: '33000', waitS: 20 };
@@ -184,6 +191,7 @@ describe('the first member', () => {
     const root = staged();
     runStep(root, PREPARE);
     runStep(root, INSTALL);
+    root.standIn('date', FAST_DATE);
     expect(runStep(root, VERIFY)).toMatchObject({ status: 'done', values: { instances: '2' } });
     root.remove('proc/4300');
     root.remove('proc/4301');

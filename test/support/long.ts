@@ -12,3 +12,8 @@ export const longDescribe = LONG ? describe : leftOut;
 export function tries(long: number): number {
   return LONG ? long : Math.ceil(long / 5);
 }
+
+/** Of a long list whose items all take the same way: every tenth in the short suite. */
+export function sampleOf<T>(all: readonly T[]): readonly T[] {
+  return LONG ? all : all.filter((_, index) => index % 10 === 0);
+}

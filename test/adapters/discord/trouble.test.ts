@@ -6,6 +6,7 @@ import type { Rendered } from '../../../src/ports/chat.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { ADA, BEN, closeAll, OPS, startLive } from './support/live.ts';
 import { apiError } from './support/stand-ins.ts';
+import { sampleOf } from '../../support/long.ts';
 
 afterEach(closeAll);
 
@@ -124,7 +125,7 @@ describe('when Discord is in trouble', () => {
         server.world.signal.changed();
       },
     });
-    const codes = [...DISCORD_CODES, 999_999];
+    const codes = [...sampleOf(DISCORD_CODES), 999_999];
     for (const [at, code] of codes.entries()) {
       const failure = failureOf(apiError(400, code), { what: 'post', channel: OPS, thread: null });
       const passes = REFUSALS.get(code)?.kind === 'retry';

@@ -87,7 +87,12 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
     apiUrl: server.apiUrl,
     readinessMs: options.readinessMs ?? 5_000,
   });
-  cleanup.push(() => chat.stop());
+  cleanup.push(async () => {
+    const stopped = chat.stop();
+    // Slack leaves a closed socket open, and the adapter would wait half a second for it after each test.
+    server.sockets.drop();
+    await stopped;
+  });
   const talk: Talk = { server, chat, inbounds: [], lines, onInbound: () => Promise.resolve() };
   await chat.start(surfaceOf(talk, options.home ?? HOME));
   return talk;

@@ -11,6 +11,7 @@ import { livedSpec } from '../../support/lived-observation.ts';
 import { observationOf } from '../../support/observation.ts';
 import { codesOf, plan } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { tries } from '../../support/long.ts';
 
 /** Kinds that may name a member that did not answer: about its reach, or about its row in somebody else's table. */
 const WITHOUT_ANSWER: ReadonlySet<FindingKind> = new Set([
@@ -27,7 +28,7 @@ const WITHOUT_ANSWER: ReadonlySet<FindingKind> = new Set([
 ]);
 
 /** Fewer where every change of the domain is judged anew (`npm run mutate`). */
-const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? 400) };
+const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? tries(400)) };
 
 function withoutAnswer(observation: ClusterObservation, index: number): ClusterObservation {
   const members = observation.members.map((member, at) =>

@@ -6,9 +6,10 @@ import { STRATEGIES, type RefusalReason } from '../../../src/domain/plan/plan.ts
 import { anySpec } from '../../support/any-observation.ts';
 import { observationOf, THEIR_MARKER, three } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing } from '../../support/planning.ts';
+import { tries } from '../../support/long.ts';
 
 /** Fewer where every change of the domain is judged anew (`npm run mutate`). */
-const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? 300) };
+const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? tries(300)) };
 
 function refusalOf(planned: ReturnType<typeof plan>): {
   readonly next: string;

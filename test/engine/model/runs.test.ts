@@ -11,10 +11,11 @@ import { NOW } from '../../support/observation.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { play, sequences, SETTING } from './play.ts';
 import type { Disk } from './system.ts';
+import { LONG, tries } from '../../support/long.ts';
 
 /** The suite plays the same sequences each time; `npm run test:model` plays new ones, or those of a seed that failed. */
 const ASKED = process.env['MODEL_RUNS'];
-const RUNS = Number(ASKED ?? 200);
+const RUNS = Number(ASKED ?? tries(200));
 const SEED = process.env['MODEL_SEED'] ?? (ASKED === undefined ? '1' : undefined);
 const PARAMETERS = { numRuns: RUNS, ...(SEED === undefined ? {} : { seed: Number(SEED) }) };
 
@@ -70,6 +71,8 @@ test('whatever happens, on disk', { timeout: 3_600_000 }, async () => {
 
 afterAll(() => {
   if (ASKED !== undefined) console.log(Object.fromEntries(seen));
+  // The few sequences of the short suite don't come everywhere.
+  if (!LONG && ASKED === undefined) return;
   expect([...seen.keys()]).toEqual(
     expect.arrayContaining([
       ...['running → running', 'running → paused', 'paused → running', 'running → aborted', 'approved → stale'],
