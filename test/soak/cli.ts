@@ -29,8 +29,8 @@ const LEAST_ROUNDS = WARM_UP + 3;
 const MOST_DESCRIPTORS = 0.05;
 const MOST_MB = 0.1;
 
-/** Those that need no run before them and no other release. */
-const TROUBLES = SITUATIONS.filter(({ undoes, line }) => undoes === undefined && !line.includes('LOWER'));
+/** Those that begin with a cluster out of step, and need no run before them. */
+const TROUBLES = SITUATIONS.filter(({ strategy }) => !['rollback', 'planned-downgrade', 'upgrade'].includes(strategy));
 
 interface Told {
   recoveries: number;
