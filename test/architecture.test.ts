@@ -122,18 +122,12 @@ const NO_SENTENCES: Readonly<Record<string, string>> = {
   'src/adapters/ssh/connection.ts': 'what ssh2 says of a failure',
   'src/adapters/ssh/host-keys.ts': 'what ssh2 says of a failure',
   'src/adapters/ssh/run-command.ts': 'what ssh2 says of a failure',
+  'src/adapters/discord/permissions.ts': 'what Discord calls its permissions',
   'src/rehearsal/': 'it imitates what LXD and snapd say',
 };
 
 /** Rooms that still make their own. */
-const NOT_YET: readonly string[] = [
-  'src/adapters/discord/',
-  'src/adapters/slack/',
-  'src/chat/',
-  'src/lxd/parse/',
-  'src/probe/',
-  'src/report/',
-];
+const NOT_YET: readonly string[] = ['src/chat/', 'src/lxd/parse/', 'src/probe/', 'src/report/'];
 
 describe('rules of direction', () => {
   test('every file of src and commands was read', () => {

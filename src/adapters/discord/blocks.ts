@@ -11,6 +11,7 @@ import type { Atom, Part } from './clamp.ts';
 import { boldText, escapeLine, escapeText, fenceLines, guardLine, monoText } from './escape.ts';
 import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
+import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
 
 const PERSON = /^discord:(\d{5,20})$/;
 const ROLE = /^discord:role:(\d{5,20})$/;
@@ -65,7 +66,7 @@ function lines(all: readonly (readonly Inline[])[], before: string): BlockParts 
   const long = all.some((parts) => parts.some(isLong));
   return {
     parts: atoms.length === 0 ? [] : [{ kind: 'text', atoms }],
-    folded: long ? ['the end of very long words'] : [],
+    folded: long ? [DISCORD_DELIVERY.wordEnds()] : [],
   };
 }
 
@@ -167,7 +168,7 @@ function renderTable(block: Extract<Block, { kind: 'table' }>): BlockParts {
   const long = block.rows.some((row) => row.some((text) => text.length > LONGEST_CELL));
   return {
     parts: [{ kind: 'fenced', title: '', lines: content, name: 'the table', bare: grid === null }],
-    folded: long ? ['the end of long cells'] : [],
+    folded: long ? [DISCORD_DELIVERY.cellEnds()] : [],
   };
 }
 

@@ -5,6 +5,7 @@
 import { fit, type Scale, type Work } from '../kit/budget.ts';
 import { FENCE_COST, fencedText, keepLines, type Fenced } from '../kit/fenced.ts';
 import { cutEscaped, escapeLine, guardLine } from './escape.ts';
+import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
 
 export type Part = { readonly kind: 'text'; readonly atoms: readonly Atom[] } | Fenced;
 
@@ -107,7 +108,8 @@ function describe(works: readonly Work<Part>[], dropped: number): readonly strin
   for (const { part, lost, cutText } of works) {
     const name = part.kind === 'fenced' && part.name !== '' ? part.name : 'a part';
     if (lost > 0) fell.push(`${lost} ${lost === 1 ? 'line' : 'lines'} of ${name}`);
-    else if (cutText) fell.push(part.kind === 'fenced' ? `the end of a line of ${name}` : 'the end of a paragraph');
+    else if (cutText)
+      fell.push(part.kind === 'fenced' ? DISCORD_DELIVERY.lineEnd(name) : DISCORD_DELIVERY.paragraphEnd());
   }
   if (dropped > 0) fell.push(`${dropped} whole ${dropped === 1 ? 'part' : 'parts'}`);
   return fell;

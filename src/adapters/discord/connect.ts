@@ -9,7 +9,8 @@ import type { Log, Timers } from '../../ports/system.ts';
 import { cut } from '../kit/cut.ts';
 import { restOptions, type RestOptions } from './api.ts';
 import { codeOf, statusOf } from './errors.ts';
-import { TOKEN_REFUSED } from './refusals.ts';
+import { TOKEN_REFUSED } from '../../words/discord/refusals.ts';
+import { DISCORD_CONNECTION } from '../../words/discord/connection.ts';
 
 export interface ConnectOptions {
   readonly token: string;
@@ -41,11 +42,11 @@ const MOST_BROKEN_PAUSE_MS = 10 * 60_000;
 /** https://discord.com/developers/docs/topics/opcodes-and-status-codes#gateway-gateway-close-event-codes */
 const CLOSED: Readonly<Record<number, string>> = {
   4004: TOKEN_REFUSED,
-  4010: 'Discord refused the shard of this connection: this is an error of Lockstep.',
-  4011: 'This bot is in too many servers for one connection: Lockstep is meant for one.',
-  4012: 'Discord no longer speaks this version of the gateway: update Lockstep.',
-  4013: 'Discord refused the intents: this is an error of Lockstep.',
-  4014: 'Discord refused the intents: Lockstep asks for Guilds alone, so this is an error of Lockstep.',
+  4010: DISCORD_CONNECTION.badShard(),
+  4011: DISCORD_CONNECTION.tooManyServers(),
+  4012: DISCORD_CONNECTION.oldGateway(),
+  4013: DISCORD_CONNECTION.badIntents(),
+  4014: DISCORD_CONNECTION.intentsForbidden(),
 };
 
 /** Why an attempt ended, and how long to wait then; null for the growing pause. */
@@ -58,7 +59,7 @@ export function createConnection(options: ConnectOptions): Connection {
   const { timers, log } = options;
   const stopping = new AbortController();
   let loop: Promise<void> | null = null;
-  let reason = 'Discord has not answered yet.';
+  let reason = DISCORD_CONNECTION.notYet();
   let broken = 0;
   let giveUp: (ended: Ended) => void = () => undefined;
 
@@ -105,7 +106,7 @@ export function createConnection(options: ConnectOptions): Connection {
     renew() {
       const pauseMs = Math.min(BROKEN_PAUSE_MS * 2 ** broken, MOST_BROKEN_PAUSE_MS);
       broken = Math.min(broken + 1, 10);
-      giveUp({ reason: 'Its library met an error of its own.', pauseMs });
+      giveUp({ reason: DISCORD_CONNECTION.libraryError(), pauseMs });
     },
     async stop() {
       stopping.abort();
@@ -145,7 +146,7 @@ function runClient(client: Client, { token, log, stopping, onReady }: Running): 
     client.on(Events.ShardResume, () => log.info('Discord is connected again'));
     client.on(Events.ShardDisconnect, ({ code }) => {
       const known = CLOSED[code];
-      resolve({ reason: known ?? `Discord closed the connection for good (${code}).`, pauseMs: REFUSED_PAUSE_MS });
+      resolve({ reason: known ?? DISCORD_CONNECTION.closed(code), pauseMs: REFUSED_PAUSE_MS });
     });
     client.login(token).then(
       // A login that was under way at the stop would leave a socket behind.
@@ -159,9 +160,8 @@ function readLoginFailure(error: unknown): Ended {
   const code = error instanceof Error && 'code' in error ? error.code : null;
   if (code === 'TokenInvalid' || statusOf(error) === 401) return { reason: TOKEN_REFUSED, pauseMs: REFUSED_PAUSE_MS };
   const status = statusOf(error);
-  if (status !== null)
-    return { reason: `Discord answered ${status} (code ${codeOf(error) ?? 'none'}).`, pauseMs: null };
-  return { reason: `Discord can't be reached: ${describe(error)}`, pauseMs: null };
+  if (status !== null) return { reason: DISCORD_CONNECTION.loginStatus(status, codeOf(error)), pauseMs: null };
+  return { reason: DISCORD_CONNECTION.loginUnreachable(describe(error)), pauseMs: null };
 }
 
 function describe(error: unknown): string {

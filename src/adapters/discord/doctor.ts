@@ -7,10 +7,12 @@ import type { DoctorCheck } from '../../app/call/deps.ts';
 import type { Api } from './api.ts';
 import { codeOf, failureOf, statusOf } from './errors.ts';
 import { inviteUrl, missingPermissions } from './permissions.ts';
-import { CODES, NO_SERVER, TOKEN_REFUSED } from './refusals.ts';
+import { CODES } from './refusals.ts';
+import { NO_SERVER, TOKEN_REFUSED } from '../../words/discord/refusals.ts';
 import type { CommandJson } from './registration.ts';
 import { differingCommands } from './sync.ts';
-import { findOurs, twinsNext } from './twins.ts';
+import { findOurs } from './twins.ts';
+import { twinsNext, DISCORD_DOCTOR } from '../../words/discord/doctor.ts';
 
 export interface CheckDeps {
   readonly api: Api;
@@ -67,7 +69,7 @@ async function checkGuild({ api, guildId, channels }: CheckDeps, bot: Bot): Prom
   } catch (error) {
     const next =
       statusOf(error) === 404 || codeOf(error) === CODES.missingAccess
-        ? `The bot is not in server ${guildId}: open ${inviteUrl(bot.applicationId)} and choose it, or correct DISCORD_GUILD_ID.`
+        ? DISCORD_DOCTOR.notInServer(guildId, inviteUrl(bot.applicationId))
         : sayWhy(error, guildId);
     return [check('discord-server', guildId, 'fail', next)];
   }
@@ -84,11 +86,10 @@ async function checkChannel(
   try {
     const channel = await api.getChannel(id);
     const home = guildOf(channel);
-    if (home === null) return failed(`${id} is no channel of a server: put a text channel's id into channels.discord.`);
-    if (guildId !== null && home !== guildId)
-      return failed(`${id} is a channel of another server than DISCORD_GUILD_ID.`);
+    if (home === null) return failed(DISCORD_DOCTOR.noServerChannel(id));
+    if (guildId !== null && home !== guildId) return failed(DISCORD_DOCTOR.otherServer(id));
     if (!CARD_TYPES.includes(channel.type)) {
-      return failed(`${id} is no text channel, and takes no cards: put a text channel's id into channels.discord.`);
+      return failed(DISCORD_DOCTOR.noTextChannel(id));
     }
     const { member, roles, ownerId } = await guilds.find(home);
     const overwrites = 'permission_overwrites' in channel ? (channel.permission_overwrites ?? []) : [];
@@ -102,17 +103,13 @@ async function checkChannel(
     });
     if (missing.length === 0) return check('discord-channel', target, 'ok', null);
     const name = 'name' in channel && channel.name !== null && channel.name !== undefined ? `#${channel.name}` : id;
-    return failed(`In ${name}: "Edit Channel", "Permissions", the bot's role, and allow ${missing.join(', ')}.`);
+    return failed(DISCORD_DOCTOR.allow(name, missing.join(', ')));
   } catch (error) {
     if (codeOf(error) === CODES.unknownChannel) {
-      return failed(
-        `There is no channel ${id}: right-click the channel, "Copy Channel ID", and correct channels.discord.`,
-      );
+      return failed(DISCORD_DOCTOR.noChannel(id));
     }
     if (codeOf(error) === CODES.missingAccess) {
-      return failed(
-        `The bot may not see channel ${id}: "Edit Channel", "Permissions", add the bot's role and allow View Channel; or invite it: ${inviteUrl(bot.applicationId)}`,
-      );
+      return failed(DISCORD_DOCTOR.hiddenChannel(id, inviteUrl(bot.applicationId)));
     }
     return failed(sayWhy(error, id));
   }
@@ -127,12 +124,12 @@ async function checkCommands({ api, guildId, commands }: CheckDeps, bot: Bot): P
       'discord-commands',
       target,
       'warn',
-      `Not current: ${differing.map(({ name }) => name).join(', ')}. Run "lockstep register".`,
+      DISCORD_DOCTOR.notCurrent(differing.map(({ name }) => name).join(', ')),
     );
   } catch (error) {
     const next =
       codeOf(error) === CODES.missingAccess
-        ? `Without the scope applications.commands nothing can be registered: open ${inviteUrl(bot.applicationId)}`
+        ? DISCORD_DOCTOR.noCommandScope(inviteUrl(bot.applicationId))
         : sayWhy(error, guildId ?? '-');
     return check('discord-commands', target, 'fail', next);
   }

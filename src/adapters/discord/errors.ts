@@ -7,13 +7,9 @@ import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
 import { visibleLine } from '../../chat/visible.ts';
 import { cut } from '../kit/cut.ts';
 import { passing, type Failure } from '../kit/refusals.ts';
-import { REFUSALS, TOKEN_REFUSED, type WayRound } from './refusals.ts';
-
-export interface Attempt {
-  readonly what: 'post' | 'edit';
-  readonly channel: string;
-  readonly thread: string | null;
-}
+import { REFUSALS, type WayRound } from './refusals.ts';
+import { TOKEN_REFUSED, type Attempt } from '../../words/discord/refusals.ts';
+import { DISCORD_CONNECTION } from '../../words/discord/connection.ts';
 
 /** Discord refuses a good token now and then (discord.js#10958), and counts what comes with a bad one: soon, not at once. */
 const TOKEN_PAUSE_MS = 5_000;
@@ -42,48 +38,30 @@ export function isRefused(error: unknown): boolean {
 export function failureOf(error: unknown, attempt: Attempt): Failure {
   if (error instanceof RateLimitError) {
     const wait = Math.max(error.retryAfter, error.timeToReset, 1000);
-    return passing(`Discord asks to wait ${Math.ceil(wait / 1000)} s (rate limit).`, wait);
+    return passing(DISCORD_CONNECTION.rateLimit(Math.ceil(wait / 1000)), wait);
   }
   const status = statusOf(error);
   if (status === 401) return passing(TOKEN_REFUSED, TOKEN_PAUSE_MS);
   const code = codeOf(error);
   const known = REFUSALS.get(code ?? -1);
   if (known !== undefined) {
-    const reason = worded(known.says, attempt);
+    const reason = known.says(attempt);
     return known.kind === 'retry' ? passing(reason) : { kind: known.kind, reason };
   }
   if (status === 429 || (status !== null && status >= 500)) {
-    return passing(`Discord answered ${status}; it is tried again.`);
+    return passing(DISCORD_CONNECTION.status(status));
   }
   if (status !== null && code === null) {
-    return passing(
-      `Something between Lockstep and Discord answered ${status}, a proxy perhaps: let this host reach discord.com. It is tried again.`,
-    );
+    return passing(DISCORD_CONNECTION.proxyStatus(status));
   }
   if (status !== null) return passing(refused(error, status));
-  return passing(`Discord can't be reached: ${describeCause(error)}.`);
-}
-
-function worded(says: string, attempt: Attempt): string {
-  const { channel, thread } = attempt;
-  return says
-    .replace('Channel {channel}{thread}', `Channel ${channel}${thread === null ? '' : ` or its thread ${thread}`}`)
-    .replaceAll('{channel}', channel)
-    .replaceAll('{thread}', thread ?? channel)
-    .replaceAll('{permissions}', permissionsFor(attempt));
-}
-
-/** The permissions that this attempt takes, as Discord's settings name them. */
-function permissionsFor({ what, thread }: Attempt): string {
-  if (what === 'edit') return 'View Channel and Read Message History';
-  const write = thread === null ? 'Send Messages' : 'Create Public Threads and Send Messages in Threads';
-  return `View Channel, ${write}, Embed Links, Attach Files and Read Message History`;
+  return passing(DISCORD_CONNECTION.unreachable(describeCause(error)));
 }
 
 function refused(error: unknown, status: number): string {
   const message = error instanceof Error ? error.message.split('\n')[0] : '';
   const words = cut(visibleLine(message ?? ''), 200);
-  return `Discord refused it (${status}, code ${codeOf(error)}): ${words}. It is tried again.`;
+  return DISCORD_CONNECTION.unknownRefusal(status, codeOf(error), words);
 }
 
 /** Where it can't be told from the status: the network's own word. */

@@ -18,7 +18,8 @@ import { createReplies } from './replies.ts';
 import { registrationJson } from './registration.ts';
 import { rolesNow } from './roles-now.ts';
 import { syncCommands, type Synced } from './sync.ts';
-import { clearOurs, findOurs, twinsNext, type Scope } from './twins.ts';
+import { clearOurs, findOurs, type Scope } from './twins.ts';
+import { twinsNext } from '../../words/discord/doctor.ts';
 import { createWhereabouts } from './whereabouts.ts';
 
 export interface DiscordOptions {

@@ -28,6 +28,7 @@ import { addressOf, personOf, type Where } from './people.ts';
 import { CODES } from './refusals.ts';
 import type { Replies, Reply } from './replies.ts';
 import { choicesOf, suggestFields, suggestInTime } from './suggestions.ts';
+import { DISCORD_APP } from '../../words/discord/app.ts';
 
 export interface IngressDeps {
   readonly surface: Surface;
@@ -43,8 +44,7 @@ export interface IngressDeps {
   where(channelId: string): Promise<Where>;
 }
 
-const ELSEWHERE =
-  'Lockstep works in the channels of its own server. Type the command there. Is this the one? Set DISCORD_GUILD_ID to it.';
+const ELSEWHERE = DISCORD_APP.otherServer();
 
 /** What is left to do once the interaction has its first answer; null when that was all. */
 type Job = () => Promise<void>;
@@ -143,7 +143,7 @@ async function takeCommand(deps: IngressDeps, interaction: ChatInputCommandInter
 async function takeClick(deps: IngressDeps, interaction: ButtonInteraction): Promise<Job | null> {
   const confirmed = readConfirmed(interaction.customId);
   if (confirmed !== null && confirmed.user !== interaction.user.id) {
-    await interaction.reply({ content: 'That question was put to somebody else.', flags: MessageFlags.Ephemeral });
+    await interaction.reply({ content: DISCORD_APP.notYourQuestion(), flags: MessageFlags.Ephemeral });
     return null;
   }
   const step = confirmed?.next ?? readStep(interaction.customId);
@@ -166,7 +166,7 @@ async function askAgain(
   action: Action | undefined,
 ): Promise<null> {
   const label = action?.label ?? labelOf(interaction) ?? 'Yes';
-  const title = action?.confirm?.title ?? `${label}: are you sure?`;
+  const title = action?.confirm?.title ?? DISCORD_APP.areYouSure(label);
   const lines = [`**${escapeLine(cut(title, 200))}**`, escapeLine(cut(action?.confirm?.text ?? '', 800))];
   await interaction.reply({
     content: lines.filter((line) => line !== '').join('\n'),
@@ -238,5 +238,5 @@ async function answerFirst(interaction: Answerable, first: First): Promise<void>
 /** What was kept in the timeline shows nowhere else; everything else has its card. */
 async function conclude(reply: Reply, body: Inbound['body']): Promise<void> {
   if (body.kind !== 'note' || reply.said || !reply.isLive()) return reply.done();
-  await reply.say({ content: 'Kept in the timeline.', embeds: [], components: [], files: [], fell: [] });
+  await reply.say({ content: DISCORD_APP.kept(), embeds: [], components: [], files: [], fell: [] });
 }

@@ -17,9 +17,10 @@ import type { Param } from '../../app/call/registry.ts';
 import { cut } from '../kit/cut.ts';
 import { LONGEST_TEXT } from '../kit/forms.ts';
 import { COMMAND } from './limits.ts';
+import { DISCORD_APP } from '../../words/discord/app.ts';
 
 export const SLASH_NAME = 'lxd';
-export const NOTE_NAME = 'Add to LXD timeline';
+export const NOTE_NAME = DISCORD_APP.noteCommand();
 
 const LONGEST_NAME = 100;
 
@@ -29,7 +30,7 @@ export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
 export function registrationJson(commands: readonly CommandShape[]): readonly CommandJson[] {
   const slash = new SlashCommandBuilder()
     .setName(SLASH_NAME)
-    .setDescription('LXD clusters: status, recovery, approvals, timeline')
+    .setDescription(DISCORD_APP.description())
     .setContexts(InteractionContextType.Guild)
     .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
   if (commands.length > COMMAND.options) throw new Error(`Discord takes ${COMMAND.options} sub-commands.`);

@@ -14,6 +14,7 @@ import { renderButtons } from './buttons.ts';
 import { clamp, type Part } from './clamp.ts';
 import { cutEscaped, escapeLine, monoText } from './escape.ts';
 import { FILE_BYTES, MESSAGE } from './limits.ts';
+import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
 
 export interface Payload {
   readonly content: string;
@@ -168,21 +169,22 @@ function packEmbeds(
 
 function overflowLine(fell: readonly string[], data: Data | null): string {
   const what = cutEscaped(escapeLine(cut(fell.join('; '), OVERFLOW / 3)), OVERFLOW - 250);
-  return `-# Not shown here: ${what}. ${whereWhole(data)}`;
+  return DISCORD_DELIVERY.notShown(what, whereWhole(data));
 }
 
 /** Which command shows what this message could not. */
 function whereWhole(data: Data | null): string {
-  if (data?.kind === 'plan' && data.run !== null) return `All of it: ${monoText(`/lxd runs ${data.run} --text`)}`;
-  if (data?.kind === 'run') return `All of it: ${monoText(`/lxd runs ${data.run}`)}, or the console.`;
+  if (data?.kind === 'plan' && data.run !== null)
+    return DISCORD_DELIVERY.wholeBy(monoText(`/lxd runs ${data.run} --text`));
+  if (data?.kind === 'run') return DISCORD_DELIVERY.wholeByOrConsole(monoText(`/lxd runs ${data.run}`));
   if (data?.kind === 'status') {
-    return `All of it: ${monoText(`/lxd explain ${cut(visibleLine(data.cluster), 60)}`)}, or the console.`;
+    return DISCORD_DELIVERY.wholeByOrConsole(monoText(`/lxd explain ${cut(visibleLine(data.cluster), 60)}`));
   }
   return atConsole();
 }
 
 function atConsole(): string {
-  return `All of it: the same command in ${monoText('lockstep console')} on its machine.`;
+  return DISCORD_DELIVERY.wholeInConsole(monoText('lockstep console'));
 }
 
 function keepFiles(files: readonly FilePart[]): {
@@ -193,9 +195,9 @@ function keepFiles(files: readonly FilePart[]): {
   const kept: FilePart[] = [];
   for (const file of files) {
     if (file.bytes.byteLength > FILE_BYTES) {
-      fell.push(`the file ${file.name}, ${Math.ceil(file.bytes.byteLength / 1024 ** 2)} MiB (Discord takes 10)`);
+      fell.push(DISCORD_DELIVERY.fileTooLarge(file.name, Math.ceil(file.bytes.byteLength / 1024 ** 2)));
     } else if (kept.length >= MESSAGE.files) {
-      fell.push(`the file ${file.name} (Discord takes ${MESSAGE.files} at once)`);
+      fell.push(DISCORD_DELIVERY.fileTooMany(file.name, MESSAGE.files));
     } else {
       kept.push(file);
     }

@@ -35,10 +35,3 @@ export async function clearOurs(
   for (const { id } of found) await api.deleteCommand(application, scope, id);
   return found.map(({ name }) => name);
 }
-
-/** What to do about commands that are registered for one server and for every server. */
-export function twinsNext(names: readonly string[], server: string, configured: Scope): string {
-  const seen = `${names.join(', ')}: registered for every server and for server ${server}, so people there see them twice.`;
-  const clear = configured === null ? server : 'global';
-  return `${seen} Run "lockstep register --clear ${clear}".`;
-}

@@ -13,6 +13,7 @@ import { codeOf } from './errors.ts';
 import { renderPayload } from './render.ts';
 import type { Replies, Reply } from './replies.ts';
 import type { Spot } from './threads.ts';
+import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
 
 export interface WaysRound {
   /** Seen by that person alone; null when it has to be said in the open, to them by name. */
@@ -46,7 +47,7 @@ export function createWaysRound({ api, replies, log, spots }: WaysRoundDeps): Wa
     const { id: channel } = await api.openDirect(user);
     const note = {
       kind: 'note',
-      parts: [{ kind: 'plain', text: `Here, since this can't be said there. ${why}` }],
+      parts: [{ kind: 'plain', text: DISCORD_DELIVERY.elsewhere(why) }],
     } as const;
     const payload = renderPayload({ message: { ...given, blocks: [...given.blocks, note] }, data });
     const sent = await api.createMessage(channel, bodyOf(payload), []);
@@ -72,7 +73,7 @@ export function createWaysRound({ api, replies, log, spots }: WaysRoundDeps): Wa
       if (reply === null) return null;
       if (reply.isLive()) {
         try {
-          const reason = message('Lockstep may not write in this channel.', 'warning', [text(why)]);
+          const reason = message(DISCORD_DELIVERY.mayNotWrite(), 'warning', [text(why)]);
           const id = await reply.sayOpenly(renderPayload(rendered), renderPayload({ message: reason, data: null }));
           ways.set(id, { reply, isPrivate: false });
           log.warn('answered through the command itself: the bot may not write there', { channel: address.channel });

@@ -6,25 +6,22 @@ import type { Delivery } from '../../ports/chat.ts';
 
 export type Failure = Exclude<Delivery, { readonly kind: 'delivered' }>;
 
-export interface Refusal<Way extends string> {
+export interface Refusal<Way extends string, About> {
   /** `retry`: passes by itself. `blocked`: somebody can mend it, and `says` how. `gone`: what was meant is no more. */
   readonly kind: Failure['kind'];
-  /** `{code}` is the code itself. */
-  readonly says: string;
+  readonly says: (about: About) => string;
   /** Another way to tell the same people. */
   readonly round?: Way;
 }
 
-export type Row<Code extends string | number, Way extends string> = Refusal<Way> & { readonly codes: readonly Code[] };
+export type Row<Code extends string | number, Way extends string, About> = Refusal<Way, About> & {
+  readonly codes: readonly Code[];
+};
 
-export function tableOf<Code extends string | number, Way extends string>(
-  rows: readonly Row<Code, Way>[],
-): ReadonlyMap<Code, Refusal<Way>> {
-  return new Map(
-    rows.flatMap(({ codes, says, ...rest }) =>
-      codes.map((code) => [code, { ...rest, says: says.replace('{code}', String(code)) }] as const),
-    ),
-  );
+export function tableOf<Code extends string | number, Way extends string, About>(
+  rows: readonly Row<Code, Way, About>[],
+): ReadonlyMap<Code, Refusal<Way, About>> {
+  return new Map(rows.flatMap(({ codes, ...refusal }) => codes.map((code) => [code, refusal] as const)));
 }
 
 const PAUSE_MS = 2_000;

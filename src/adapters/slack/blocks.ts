@@ -11,6 +11,7 @@ import type { Part } from './clamp.ts';
 import { boldText, escapeText, fenceLines, guardLine, linkTarget, monoText } from './escape.ts';
 import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 const PERSON = /^slack:([UW][A-Z0-9]{1,20})$/;
 const GROUP = /^slack:group:(S[A-Z0-9]{1,20})$/;
@@ -41,7 +42,7 @@ export function renderBlock(block: Block): BlockParts {
     case 'code':
       return renderCode(block);
     case 'image':
-      return shown('note', `${escapeText(block.alt)}: ${monoText(block.file)} in the thread`);
+      return shown('note', SLACK_DELIVERY.pictureInThread(escapeText(block.alt), monoText(block.file)));
     default:
       return assertNever(block);
   }

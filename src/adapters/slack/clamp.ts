@@ -7,6 +7,7 @@ import { fit, type Scale, type Work } from '../kit/budget.ts';
 import { FENCE_COST, fencedText, keepLines, type Fenced } from '../kit/fenced.ts';
 import { cutEscaped } from './escape.ts';
 import { MESSAGE } from './limits.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 export type Part =
   | { readonly kind: 'header'; readonly text: string }
@@ -113,7 +114,7 @@ function describe(works: readonly Work<Part>[], dropped: number): readonly strin
   const texts = works.filter(({ cutText }) => cutText).length;
   return [
     ...lines,
-    ...(texts > 0 ? [`the end of ${texts === 1 ? 'one text' : `${texts} texts`}`] : []),
+    ...(texts > 0 ? [SLACK_DELIVERY.textEnds(texts)] : []),
     ...(dropped > 0 ? [`${dropped} ${dropped === 1 ? 'part' : 'parts'}`] : []),
   ];
 }

@@ -12,6 +12,7 @@ import { failureOf } from './errors.ts';
 import { stringOf } from './json.ts';
 import { EVENTS_PATH } from './registration.ts';
 import { createSocketLink, SocketRefused, type Link } from './socket.ts';
+import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
 
 /** How Slack reaches us. */
 export type Receive =
@@ -71,7 +72,7 @@ export function createConnection(options: ConnectOptions): Connection {
   let self: Self | null = null;
   let isUp = false;
   let loop: Promise<void> | null = null;
-  let reason = 'Slack has not answered yet.';
+  let reason = SLACK_CONNECTION.notYet();
   let announce: (started: Started) => void = () => undefined;
   const first = new Promise<Started>((resolve) => {
     announce = resolve;
@@ -107,7 +108,7 @@ export function createConnection(options: ConnectOptions): Connection {
     const since = clock.monotonicMs();
     const refused = await endOf(link.ended(), stopping.signal);
     if (refused !== null) return refused;
-    return clock.monotonicMs() - since < STEADY_MS ? 'Slack ended the connection at once.' : null;
+    return clock.monotonicMs() - since < STEADY_MS ? SLACK_CONNECTION.endedAtOnce() : null;
   }
 
   async function keepConnected(): Promise<void> {
@@ -144,7 +145,7 @@ export function createConnection(options: ConnectOptions): Connection {
     others,
     openSocket,
     async start() {
-      if (stopping.signal.aborted) return { kind: 'not-yet', reason: 'Lockstep is stopping.' };
+      if (stopping.signal.aborted) return { kind: 'not-yet', reason: SLACK_CONNECTION.stopping() };
       loop ??= keepConnected();
       const given = new AbortController();
       const late = timers.sleep(options.readinessMs, AbortSignal.any([given.signal, stopping.signal]));
@@ -171,9 +172,9 @@ export function createConnection(options: ConnectOptions): Connection {
 function wordsOf(error: unknown): string | null {
   if (error instanceof SocketRefused) return error.message;
   const code = stringOf(error, 'code');
-  if (code === 'EADDRINUSE') return 'SLACK_PORT is taken by another program: end it, or name another port.';
-  if (code === 'EACCES') return 'This user may not listen on SLACK_PORT: take one above 1023.';
-  if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') return 'SLACK_HOST is no address of this machine.';
+  if (code === 'EADDRINUSE') return SLACK_CONNECTION.portTaken();
+  if (code === 'EACCES') return SLACK_CONNECTION.portForbidden();
+  if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') return SLACK_CONNECTION.hostUnknown();
   return null;
 }
 
@@ -214,7 +215,7 @@ function httpOf(receive: Extract<Receive, { kind: 'http' }>, { logger }: Connect
     receiver,
     openSocket: null,
     others: () => 0,
-    where: `, listening on ${host} port ${port} (SLACK_HOST, SLACK_PORT)`,
+    where: SLACK_CONNECTION.listening(host, port),
     link: {
       async open() {
         const server = await receiver.start({ port, host });

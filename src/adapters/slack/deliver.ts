@@ -16,6 +16,7 @@ import type { Replies } from './replies.ts';
 import type { Threads } from './threads.ts';
 import { withMentions } from './typable.ts';
 import { createWaysRound, inThread, isOnce, splitId, threadOf } from './ways-round.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 export interface DeliverOptions {
   readonly api: SlackApi;
@@ -67,7 +68,7 @@ export function createDeliver({ api, replies, threads, log }: DeliverOptions): D
   async function postOpenly(address: Address, rendered: Rendered, nonce: string): Promise<Delivery> {
     const isOnItsWay = rendered.interim === true;
     if (isOnItsWay && isOnce(address.thread)) {
-      return { kind: 'blocked', reason: 'The card that it belongs to has no place in the channel yet.' };
+      return { kind: 'blocked', reason: SLACK_DELIVERY.noRootYet() };
     }
     const thread = threadOf(address);
     try {
@@ -94,7 +95,7 @@ export function createDeliver({ api, replies, threads, log }: DeliverOptions): D
       postOnce(api, place, payload, nonce),
     );
     const ts = stringOf(answer, 'ts');
-    if (ts === null) return { kind: 'gone', reason: 'Slack took the message and named no id for it.' };
+    if (ts === null) return { kind: 'gone', reason: SLACK_DELIVERY.noId() };
     const channel = stringOf(answer, 'channel') ?? address.channel;
     const root = thread === null ? null : stringOf(recordOf(answer, 'message'), 'thread_ts');
     // Slack answers `ok` and posts in the channel when the thread's first message was deleted.

@@ -13,13 +13,14 @@ import { failureOf } from './errors.ts';
 import { cutEscaped, monoText } from './escape.ts';
 import { sendFiles } from './files.ts';
 import { stringOf } from './json.ts';
+import { otherWayToFiles, SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 /** Why there is no thread for them. */
 export type NoThread = 'private' | 'not-a-member';
 
 const WHY: Readonly<Record<NoThread, string>> = {
-  private: 'since only you see this answer',
-  'not-a-member': 'since the bot is not in this channel',
+  private: SLACK_DELIVERY.sincePrivate(),
+  'not-a-member': SLACK_DELIVERY.sinceAbsent(),
 };
 const USER = /^[UW][A-Z0-9]{1,20}$/;
 /** Room that is kept for it in a message. */
@@ -30,7 +31,7 @@ export function directNote(files: readonly FilePart[], user: string, why: NoThre
   if (files.length === 0) return [];
   const person = why === 'private' || !USER.test(user) ? '' : ` to <@${user}>`;
   const verb = files.length === 1 ? 'comes' : 'come';
-  return [cutEscaped(`${fileNames(files)} ${verb} as a direct message${person}, ${WHY[why]}.`, MOST_NOTE)];
+  return [cutEscaped(SLACK_DELIVERY.sentDirectly(fileNames(files), verb, person, WHY[why]), MOST_NOTE)];
 }
 
 /** A picture that is not in the thread is not said to be. */
@@ -46,7 +47,7 @@ export async function sendDirectly(
 ): Promise<Rendered | null> {
   const { files } = given;
   if (files.length === 0) return null;
-  const words = cutEscaped(`What you asked for: ${fileNames(files)}`, MOST_NOTE);
+  const words = cutEscaped(SLACK_DELIVERY.askedFor(fileNames(files)), MOST_NOTE);
   try {
     const answer = await api.call('chat.postMessage', {
       channel: user,
@@ -69,10 +70,9 @@ function notGiven(
   reason: string,
 ): Rendered {
   const names = files.map(({ name }) => name).join(', ');
-  const asked = why === 'not-a-member' ? 'invite the bot with /invite @lockstep and ask again, or ' : '';
-  const next = `${asked}ask at the console on Lockstep’s own host, which writes files to its disk.`;
-  const blocks = [text('Could not send ', mono(names), ` directly: ${reason}`), nextWords(next)];
-  return { message: message(`Could not send ${names} directly.`, 'warning', blocks), data: null };
+  const next = otherWayToFiles(why === 'not-a-member');
+  const blocks = [text(SLACK_DELIVERY.couldNotSend(), mono(names), ` directly: ${reason}`), nextWords(next)];
+  return { message: message(SLACK_DELIVERY.notSentDirectly(names), 'warning', blocks), data: null };
 }
 
 function fileNames(files: readonly FilePart[]): string {

@@ -9,6 +9,7 @@ import { codeOf, failureOf } from './errors.ts';
 import { recordOf, type Json } from './json.ts';
 import { readGroup } from './people.ts';
 import { SCOPES } from './registration.ts';
+import { clockWords, addScopeWords, SLACK_DOCTOR } from '../../words/slack/doctor.ts';
 
 export interface CheckOptions {
   readonly api: Pick<SlackApi, 'call' | 'clockOffsetMs'>;
@@ -42,9 +43,7 @@ function checkClock({ api, connection }: CheckOptions): readonly DoctorCheck[] {
   const isHeard = connection.openSocket !== null || ahead < CLOCK_FAIL_MS;
   if (isHeard && Math.abs(ahead) < CLOCK_WARN_MS)
     return [{ id: 'slack-clock', target: TARGET, state: 'ok', next: null }];
-  const far = `This host’s clock is ${Math.round(Math.abs(ahead) / 1000)} s ${ahead > 0 ? 'ahead of' : 'behind'} Slack’s`;
-  const lost = isHeard ? '' : ', so that Slack’s commands are refused as too old';
-  const next = `${far}${lost}: turn on time synchronisation (timedatectl set-ntp true).`;
+  const next = clockWords(ahead, isHeard);
   return [{ id: 'slack-clock', target: TARGET, state: isHeard ? 'warn' : 'fail', next }];
 }
 
@@ -55,11 +54,11 @@ async function checkGroup(api: Pick<SlackApi, 'call'>, group: string): Promise<D
     const { size } = await readGroup(api, group);
     if (size > 0)
       return { id, target: `${group}, ${size} ${size === 1 ? 'member' : 'members'}`, state: 'ok', next: null };
-    const next = 'The user group has no members, so nobody has its rights: add people to it in Slack.';
+    const next = SLACK_DOCTOR.emptyGroup();
     return { id, target: group, state: 'fail', next };
   } catch (error) {
     const failure = failureOf(error);
-    const next = `${failure.reason} Until then nobody has the rights of the group.`;
+    const next = SLACK_DOCTOR.unreadGroup(failure.reason);
     return { id, target: group, state: failure.kind === 'retry' ? 'warn' : 'fail', next };
   }
 }
@@ -88,8 +87,7 @@ function scopesOf(answer: Json): readonly string[] {
 
 function checkScopes(granted: readonly string[], hasGroups: boolean): readonly DoctorCheck[] {
   if (granted.length === 0) {
-    const next =
-      'Slack did not say which scopes the token has: compare "OAuth & Permissions" with deploy/slack-manifest.yaml.';
+    const next = SLACK_DOCTOR.scopesUnknown();
     return [{ id: 'slack-scopes', target: TARGET, state: 'warn', next }];
   }
   const isMissing = (name: string): boolean => !granted.includes(name) && (name !== 'usergroups:read' || hasGroups);
@@ -98,10 +96,7 @@ function checkScopes(granted: readonly string[], hasGroups: boolean): readonly D
   return wanted.map(({ name, without }): DoctorCheck => {
     const id = `slack-scope-${name}`;
     if (!isMissing(name)) return { id, target: TARGET, state: 'ok', next: null };
-    const lack = without === null ? '' : ` Without it ${without}.`;
-    // However many are missing, one installation brings them all.
-    const install = name === last ? ', then "Reinstall to Workspace"' : '';
-    const next = `"OAuth & Permissions" of the app: add ${name} under Bot Token Scopes${install}.${lack}`;
+    const next = addScopeWords(name, without, name === last);
     return { id, target: TARGET, state: without === null || (isGroups(name) && hasGroups) ? 'fail' : 'warn', next };
   });
 }
@@ -114,7 +109,7 @@ async function checkInbound({ connection }: CheckOptions): Promise<DoctorCheck> 
   const { openSocket } = connection;
   if (openSocket === null) {
     if (connection.isUp()) return { id: 'slack-http', target: TARGET, state: 'ok', next: null };
-    const next = 'Lockstep does not listen on SLACK_PORT: start it, or look whether another program has the port.';
+    const next = SLACK_DOCTOR.notListening();
     return { id: 'slack-http', target: TARGET, state: 'warn', next };
   }
   const trouble = connection.trouble();
@@ -122,13 +117,10 @@ async function checkInbound({ connection }: CheckOptions): Promise<DoctorCheck> 
   try {
     await openSocket();
     if (connection.others() === 0) return { id: 'slack-socket', target: TARGET, state: 'ok', next: null };
-    const next =
-      'Another program takes commands of this Slack app, so that some never come here: end it, or give each Lockstep an app of its own.';
+    const next = SLACK_DOCTOR.sharedApp();
     return { id: 'slack-socket', target: TARGET, state: 'warn', next };
   } catch (error) {
-    const next = isAppToken(codeOf(error))
-      ? '"Basic Information", "App-Level Tokens": make one with the scope connections:write, put it into SLACK_APP_TOKEN, and turn on "Socket Mode".'
-      : failureOf(error).reason;
+    const next = isAppToken(codeOf(error)) ? SLACK_DOCTOR.badAppToken() : failureOf(error).reason;
     return { id: 'slack-socket', target: TARGET, state: 'fail', next };
   }
 }
@@ -161,14 +153,12 @@ async function checkChannel(api: Pick<SlackApi, 'call'>, { id, cluster }: Channe
   });
   try {
     const channel = recordOf(await api.call('conversations.info', { channel: id }), 'channel');
-    if (channel['is_archived'] === true)
-      return check('fail', 'The channel is archived: unarchive it, or name another.');
+    if (channel['is_archived'] === true) return check('fail', SLACK_DOCTOR.archived());
     if (channel['is_member'] === true) return check('ok', null);
-    return check('fail', `The bot is not in the channel. Type there: /invite @lockstep`);
+    return check('fail', SLACK_DOCTOR.notInChannel());
   } catch (error) {
     if (codeOf(error) === 'missing_scope') {
-      const next =
-        'Not looked at: the app may not (channels:read, groups:read). See in the channel that @lockstep is a member.';
+      const next = SLACK_DOCTOR.channelUnread();
       return check('warn', next);
     }
     return check('fail', failureOf(error).reason);

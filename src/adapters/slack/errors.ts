@@ -8,6 +8,7 @@ import { cut } from '../kit/cut.ts';
 import { passing, type Failure } from '../kit/refusals.ts';
 import { stringOf } from './json.ts';
 import { REFUSALS, type WayRound } from './refusals.ts';
+import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
 
 /** Slack's own word for what is wrong; null when the answer had none. */
 export function codeOf(error: unknown): string | null {
@@ -28,35 +29,35 @@ export function isRefused(error: unknown): boolean {
 export function failureOf(error: unknown): Failure {
   if (error instanceof webApi.WebAPIRateLimitedError) {
     const seconds = Math.max(1, error.retryAfter);
-    return passing(`Slack asks to wait ${seconds} s (rate limit).`, seconds * 1000);
+    return passing(SLACK_CONNECTION.rateLimit(seconds), seconds * 1000);
   }
   if (error instanceof webApi.WebAPIPlatformError) return platformFailure(error.data.error, error.data);
   if (error instanceof webApi.WebAPIHTTPError) return passing(statusReason(error.statusCode));
-  return passing(`Slack can’t be reached: ${describeCause(error)}.`);
+  return passing(SLACK_CONNECTION.unreachable(describeCause(error)));
 }
 
 /** Slack itself answers what it refuses with status 200. */
 function statusReason(status: number): string {
-  if (status >= 500 || status === 429) return `Slack answered ${status}. It is tried again.`;
-  return `Something between Lockstep and Slack answered ${status}, a proxy perhaps: let this host reach slack.com. It is tried again.`;
+  if (status >= 500 || status === 429) return SLACK_CONNECTION.status(status);
+  return SLACK_CONNECTION.proxyStatus(status);
 }
 
 function platformFailure(code: string, data: unknown): Failure {
   // The client hands a body over as the code when it is no JSON: a login page of a network, for one.
   if (!/^\w{1,100}$/.test(code)) {
     const shown = cut(visibleLine(code), 100);
-    return passing(`What answered is not Slack, a proxy perhaps: let this host reach slack.com. It said: ${shown}`);
+    return passing(SLACK_CONNECTION.notSlack(shown));
   }
   const known = REFUSALS.get(code);
-  if (known === undefined) return passing(`Slack refuses it: ${code}. It is tried again.`);
-  const reason = code === 'missing_scope' ? missingScope(data, known.says) : known.says;
+  if (known === undefined) return passing(SLACK_CONNECTION.unknownRefusal(code));
+  const reason = code === 'missing_scope' ? missingScope(data, known.says(code)) : known.says(code);
   return known.kind === 'retry' ? passing(reason) : { kind: known.kind, reason };
 }
 
 function missingScope(data: unknown, otherwise: string): string {
   const needed = stringOf(data, 'needed');
   if (needed === null) return otherwise;
-  return `The app lacks the scope ${cut(visibleLine(needed), 100)}. At "OAuth & Permissions", add it under Bot Token Scopes, and reinstall the app.`;
+  return SLACK_CONNECTION.missingScope(cut(visibleLine(needed), 100));
 }
 
 /** The innermost cause says most: `fetch failed` ← `ECONNREFUSED`. */

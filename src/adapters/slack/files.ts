@@ -5,6 +5,7 @@ import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { escapeText, monoText } from './escape.ts';
 import { MESSAGE } from './limits.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 interface Place {
   readonly channel: string;
@@ -22,16 +23,12 @@ export async function sendFiles(
   try {
     await api.upload(place, sent);
     if (left.length === 0) return;
-    await say(
-      api,
-      place,
-      `Not sent, since a message has ${MESSAGE.files} files at most: ${left.map(monoText).join(', ')}`,
-    );
+    await say(api, place, SLACK_DELIVERY.tooManyFiles(MESSAGE.files, left.map(monoText).join(', ')));
   } catch (error) {
     const { reason } = failureOf(error);
     log.warn('files could not be sent', { channel: place.channel, files: files.length, reason });
     const names = files.slice(0, MESSAGE.files).map(({ name }) => monoText(name));
-    await say(api, place, `Could not send ${names.join(', ')}: ${escapeText(reason)}`).catch((second: unknown) => {
+    await say(api, place, SLACK_DELIVERY.filesFailed(names.join(', '), escapeText(reason))).catch((second: unknown) => {
       log.warn('that files could not be sent could not be said', { reason: failureOf(second).reason });
     });
   }

@@ -13,11 +13,21 @@ import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { ASK, askForm, commandForm, findForm, FORM, readSubmitted, type Origin } from './forms.ts';
 import { publishHome } from './home.ts';
-import { readClick, readCommand, readHomeOpened, readMention, readShortcut, readSubmission } from './ingress.ts';
-import type { Clicked, Mentioned, Noted, Typed } from './ingress.ts';
+import {
+  readClick,
+  readCommand,
+  readHomeOpened,
+  readMention,
+  readShortcut,
+  readSubmission,
+  type Clicked,
+  type Mentioned,
+  type Noted,
+  type Typed,
+} from './ingress.ts';
 import { stringOf, type Json } from './json.ts';
 import type { People } from './people.ts';
-import { REINSTALL } from './refusals.ts';
+import { REINSTALL } from '../../words/slack/refusals.ts';
 import { COMMAND, SHORTCUT } from './registration.ts';
 import type { Replies } from './replies.ts';
 import type { Threads } from './threads.ts';

@@ -5,6 +5,7 @@
  */
 import { unescapeInput } from './escape.ts';
 import { isRecord, recordOf, stringOf, type Json } from './json.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 export function wordsOfMessage(message: Json): string {
   const kept: string[] = [];
@@ -19,7 +20,7 @@ export function wordsOfMessage(message: Json): string {
     if (text === null || block['type'] !== 'rich_text') add(wordsOfBlock(block));
   }
   for (const attachment of listOf(message, 'attachments')) wordsOfAttachment(attachment).forEach(add);
-  for (const file of listOf(message, 'files')) add(`[file ${stringOf(file, 'name') ?? 'without a name'}]`);
+  for (const file of listOf(message, 'files')) add(`[file ${stringOf(file, 'name') ?? SLACK_DELIVERY.nameless()}]`);
   return kept.join('\n');
 }
 

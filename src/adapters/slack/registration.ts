@@ -4,10 +4,11 @@
  */
 import type { CommandShape } from '../../app/door/surface.ts';
 import type { Json } from './json.ts';
+import { SLACK_APP } from '../../words/slack/app.ts';
 
 export const COMMAND = '/lxd';
 export const SHORTCUT = 'lockstep-add-to-timeline';
-const SHORTCUT_NAME = 'Add to LXD timeline';
+const SHORTCUT_NAME = SLACK_APP.shortcut();
 export const EVENTS_PATH = '/slack/events';
 
 export interface Scope {
@@ -25,12 +26,12 @@ export interface Scope {
 export const SCOPES: readonly Scope[] = [
   { name: 'commands', without: null },
   { name: 'chat:write', without: null },
-  { name: 'app_mentions:read', without: 'mentions in threads are not heard' },
-  { name: 'usergroups:read', without: 'roles given to user groups count for nobody' },
-  { name: 'users:read', without: 'who was only mentioned is named by an id', isExtra: true },
-  { name: 'files:write', without: 'exports and pictures can’t be sent' },
-  { name: 'channels:read', without: 'this check can’t see whether the bot is in a public channel' },
-  { name: 'groups:read', without: 'this check can’t see whether the bot is in a private channel' },
+  { name: 'app_mentions:read', without: SLACK_APP.withoutMentions() },
+  { name: 'usergroups:read', without: SLACK_APP.withoutGroups() },
+  { name: 'users:read', without: SLACK_APP.withoutUsers(), isExtra: true },
+  { name: 'files:write', without: SLACK_APP.withoutFiles() },
+  { name: 'channels:read', without: SLACK_APP.withoutPublicChannels() },
+  { name: 'groups:read', without: SLACK_APP.withoutPrivateChannels() },
 ];
 
 export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | 'http'): Json {
@@ -40,7 +41,7 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
   return {
     display_information: {
       name: 'Lockstep',
-      description: 'Keeps the members of LXD clusters in step',
+      description: SLACK_APP.description(),
       background_color: '#2c3e50',
     },
     features: {
@@ -50,7 +51,7 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
         {
           command: COMMAND,
           ...url,
-          description: 'Says why a cluster is out of step, and brings it back',
+          description: SLACK_APP.commandDescription(),
           usage_hint: hintOf(commands),
           should_escape: false,
         },
@@ -60,7 +61,7 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
           name: SHORTCUT_NAME,
           type: 'message',
           callback_id: SHORTCUT,
-          description: 'Keeps this message in the timeline of the cluster',
+          description: SLACK_APP.shortcutDescription(),
         },
       ],
     },

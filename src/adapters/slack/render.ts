@@ -14,6 +14,7 @@ import { cutEscaped, escapeText, monoText, plainText } from './escape.ts';
 import type { Json } from './json.ts';
 import { MESSAGE } from './limits.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 export interface Payload {
   readonly text: string;
@@ -48,7 +49,7 @@ export function renderMessage(
 /** For a message that Slack refused as blocks: its one line, and the buttons. */
 export function renderBare(message: Message, data: Data | null): Payload {
   const line = summaryOf(message);
-  const rest = contextOf(restLine(['everything but this line'], data));
+  const rest = contextOf(restLine([SLACK_DELIVERY.allButThis()], data));
   const { blocks } = renderButtons(message.actions);
   return { text: line, blocks: [sectionOf(cutEscaped(line, MESSAGE.sectionText)), rest, ...blocks] };
 }
@@ -69,9 +70,9 @@ function headOf(tone: Tone, text: string): { readonly parts: readonly Part[]; re
 function restLine(missing: readonly string[], data: Data | null): string {
   const shown = missing.slice(0, 4);
   const more = missing.length > shown.length ? ` and ${missing.length - shown.length} more` : '';
-  const words = cutEscaped(`Not shown here: ${shown.join(', ')}${more}.`, REST_COST - 150);
+  const words = cutEscaped(SLACK_DELIVERY.notShown(shown.join(', '), more), REST_COST - 150);
   const command = wholeCommand(data);
-  return command === null ? `${words} The console shows all of it.` : `${words} All of it: ${monoText(command)}`;
+  return command === null ? SLACK_DELIVERY.wholeInConsole(words) : SLACK_DELIVERY.wholeBy(words, monoText(command));
 }
 
 /** What shows the whole of such a card. */

@@ -7,6 +7,7 @@
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
 import type { Log, Timers } from '../../ports/system.ts';
 import { isRecord, stringOf } from './json.ts';
+import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
 
 /** One way to receive. */
 export interface Link {
@@ -34,9 +35,8 @@ type Client = SocketModeReceiver['client'];
 
 /** What Slack says before it ends a socket, where that is no ordinary replacement. */
 const REFUSED: Readonly<Record<string, string>> = {
-  link_disabled: 'Socket Mode is off for this app: "Socket Mode" in its settings, turn it on.',
-  too_many_websockets:
-    'The app has as many sockets as Slack allows: end the other programs that use its SLACK_APP_TOKEN. Each Lockstep needs an app of its own.',
+  link_disabled: SLACK_CONNECTION.socketModeOff(),
+  too_many_websockets: SLACK_CONNECTION.tooManySockets(),
 };
 const OPEN_LIMIT_MS = 20_000;
 const CLOSE_MS = 500;
@@ -103,7 +103,7 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
     const outcome = await Promise.race([opening, timers.sleep(ms, enough.signal)]).finally(() => enough.abort());
     if (outcome !== 'elapsed') return;
     opening.catch(() => undefined);
-    throw new SocketRefused(`Slack opened no socket within ${ms / 1000} s.`);
+    throw new SocketRefused(SLACK_CONNECTION.noSocket(ms / 1000));
   }
 
   /** Slack answers the closing and leaves the connection open: asked a second time, the SDK cuts it. */

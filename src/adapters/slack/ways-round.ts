@@ -13,6 +13,7 @@ import { contextOf, sendFitting, type Fitting } from './fitting.ts';
 import { stringOf, type Json } from './json.ts';
 import type { Replies } from './replies.ts';
 import type { Threads } from './threads.ts';
+import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 
 export interface WaysRound {
   /** Ephemeral; else through the command that asked; else as a direct message. */
@@ -33,8 +34,7 @@ export interface WaysRoundOptions {
 
 /** Messages without a `ts` that could be edited: ephemeral ones, and answers through a `response_url`. */
 const ONCE = 'once:';
-const INVITE =
-  'The bot is not in this channel, so this answer can’t be kept up to date. Invite it: `/invite @lockstep`';
+const INVITE = SLACK_DELIVERY.frozenWhileAbsent();
 /** Private channels are unknown to a bot that is not in them. */
 const ABSENT: readonly (string | null)[] = ['not_in_channel', 'channel_not_found'];
 
@@ -131,14 +131,14 @@ function isAbsent(refusal: unknown): boolean {
 }
 
 function notKept(refusal: unknown): string {
-  return `This answer can’t be kept up to date. ${escapeText(failureOf(refusal).reason)}`;
+  return SLACK_DELIVERY.frozen(escapeText(failureOf(refusal).reason));
 }
 
 /** Small print of an answer that stands somewhere else than where it was asked for. */
 function elsewhere(channel: string, refusal: unknown): readonly Json[] {
   const place = /^[CG][A-Z0-9]{1,20}$/.test(channel) ? ` <#${channel}>` : ' the channel';
-  const next = isAbsent(refusal) ? 'Invite it there: `/invite @lockstep`' : escapeText(failureOf(refusal).reason);
-  return [contextOf(`Here, since the bot can’t write in${place}. ${next}`)];
+  const next = isAbsent(refusal) ? SLACK_DELIVERY.invite() : escapeText(failureOf(refusal).reason);
+  return [contextOf(SLACK_DELIVERY.elsewhere(place, next))];
 }
 
 /** The answer where files can't stand below it: it says where they are. */

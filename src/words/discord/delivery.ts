@@ -1,0 +1,16 @@
+/** What is said beside a message that Discord took only in part, or in another place. */
+
+export const DISCORD_DELIVERY = {
+  lineEnd: (block: string) => `the end of a line of ${block}`,
+  paragraphEnd: () => 'the end of a paragraph',
+  wordEnds: () => 'the end of very long words',
+  cellEnds: () => 'the end of long cells',
+  notShown: (parts: string, whole: string) => `-# Not shown here: ${parts}. ${whole}`,
+  wholeBy: (command: string) => `All of it: ${command}`,
+  wholeByOrConsole: (command: string) => `All of it: ${command}, or the console.`,
+  wholeInConsole: (command: string) => `All of it: the same command in ${command} on its machine.`,
+  fileTooLarge: (file: string, mebibytes: number) => `the file ${file}, ${mebibytes} MiB (Discord takes 10)`,
+  fileTooMany: (file: string, most: number) => `the file ${file} (Discord takes ${most} at once)`,
+  elsewhere: (why: string) => `Here, since this can't be said there. ${why}`,
+  mayNotWrite: () => 'Lockstep may not write in this channel.',
+} as const;

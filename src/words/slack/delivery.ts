@@ -1,0 +1,32 @@
+/** What is said beside a message that Slack took only in part, or in another place. Arguments come escaped. */
+
+export function otherWayToFiles(mayInvite: boolean): string {
+  const invite = mayInvite ? 'invite the bot with /invite @lockstep and ask again, or ' : '';
+  return `${invite}ask at the console on Lockstep’s own host, which writes files to its disk.`;
+}
+
+export const SLACK_DELIVERY = {
+  tooManyFiles: (most: number, files: string) => `Not sent, since a message has ${most} files at most: ${files}`,
+  filesFailed: (files: string, reason: string) => `Could not send ${files}: ${reason}`,
+  textEnds: (texts: number) => `the end of ${texts === 1 ? 'one text' : `${texts} texts`}`,
+  allButThis: () => 'everything but this line',
+  notShown: (parts: string, more: string) => `Not shown here: ${parts}${more}.`,
+  wholeInConsole: (notShown: string) => `${notShown} The console shows all of it.`,
+  wholeBy: (notShown: string, command: string) => `${notShown} All of it: ${command}`,
+  sincePrivate: () => 'since only you see this answer',
+  sinceAbsent: () => 'since the bot is not in this channel',
+  sentDirectly: (files: string, verb: string, person: string, why: string) =>
+    `${files} ${verb} as a direct message${person}, ${why}.`,
+  askedFor: (files: string) => `What you asked for: ${files}`,
+  couldNotSend: () => 'Could not send ',
+  notSentDirectly: (files: string) => `Could not send ${files} directly.`,
+  frozenWhileAbsent: () =>
+    'The bot is not in this channel, so this answer can’t be kept up to date. Invite it: `/invite @lockstep`',
+  frozen: (reason: string) => `This answer can’t be kept up to date. ${reason}`,
+  invite: () => 'Invite it there: `/invite @lockstep`',
+  elsewhere: (place: string, next: string) => `Here, since the bot can’t write in${place}. ${next}`,
+  noRootYet: () => 'The card that it belongs to has no place in the channel yet.',
+  noId: () => 'Slack took the message and named no id for it.',
+  nameless: () => 'without a name',
+  pictureInThread: (alt: string, file: string) => `${alt}: ${file} in the thread`,
+} as const;
