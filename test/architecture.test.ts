@@ -59,12 +59,12 @@ function importedRooms(file: SourceFile): readonly { readonly room: string; read
 /** The table of the design, row by row. A room that is missing here is refused. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
-  lxd: ['lxd', 'domain'],
+  lxd: ['lxd', 'domain', 'words'],
   ports: ['ports', 'domain', 'chat'],
   words: ['words', 'domain'],
   chat: ['chat', 'domain', 'words'],
   report: ['report', 'domain', 'words'],
-  probe: ['probe', 'domain', 'lxd', 'ports'],
+  probe: ['probe', 'domain', 'lxd', 'ports', 'words'],
   engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'words'],
   app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report', 'words'],
   commands: ['commands', 'app', 'chat', 'domain'],
@@ -123,11 +123,10 @@ const NO_SENTENCES: Readonly<Record<string, string>> = {
   'src/adapters/ssh/host-keys.ts': 'what ssh2 says of a failure',
   'src/adapters/ssh/run-command.ts': 'what ssh2 says of a failure',
   'src/adapters/discord/permissions.ts': 'what Discord calls its permissions',
+  'src/report/html-page.ts': 'a style sheet and a script',
+  'src/report/schema.ts': 'the published JSON Schema, each description beside its field',
   'src/rehearsal/': 'it imitates what LXD and snapd say',
 };
-
-/** Rooms that still make their own. */
-const NOT_YET: readonly string[] = ['src/chat/', 'src/lxd/parse/', 'src/probe/', 'src/report/'];
 
 describe('rules of direction', () => {
   test('every file of src and commands was read', () => {
@@ -219,7 +218,7 @@ describe('rules of direction', () => {
       return { path, prose };
     });
     const isIn = (path: string, places: readonly string[]): boolean => places.some((place) => path.startsWith(place));
-    const known = [...Object.keys(NO_SENTENCES), ...NOT_YET];
+    const known = Object.keys(NO_SENTENCES);
     const wrong = files.filter(({ path }) => !isIn(path, known));
     expect(wrong.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
     // An exception that nothing needs any more goes.

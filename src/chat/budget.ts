@@ -42,27 +42,3 @@ export function fitting(texts: readonly string[], lines: number): readonly strin
     return index === 0 || left >= 0;
   });
 }
-
-/** As many whole sentences as so many characters take; where not even one does, its beginning and an ellipsis. */
-export function shortened(text: string, most: number): string {
-  if (text.length <= most) return text;
-  const sentences = sentencesOf(text);
-  let kept = '';
-  for (const sentence of sentences) {
-    const more = kept === '' ? sentence : `${kept} ${sentence}`;
-    if (more.length > most) break;
-    kept = more;
-  }
-  if (kept !== '') return kept;
-  // Not in the middle of a word.
-  return `${text
-    .slice(0, most - 2)
-    .replace(/[\s,;:]+\S*$/, '')
-    .toWellFormed()} …`;
-}
-
-const SENTENCES = new Intl.Segmenter('en', { granularity: 'sentence' });
-
-export function sentencesOf(text: string): readonly string[] {
-  return [...SENTENCES.segment(text)].map(({ segment }) => segment.trim()).filter((sentence) => sentence !== '');
-}

@@ -5,7 +5,7 @@ import { suggest } from '../app/line/suggest.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { renderReport, TEXT_FORMATS, type TextFormat } from '../report/formats.ts';
-import { createSubject, type SubjectInput } from '../report/subject.ts';
+import { createSubject, type SubjectInput } from '../domain/timeline/subject.ts';
 import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
 import { archiveLines, badArchiveWords, emptyArchiveWords, notInArchive } from '../words/cli/records.ts';
 import { complain, tell } from './complain.ts';

@@ -14,6 +14,7 @@ import type { Parsed, Parts } from '../lxd/parse/part.ts';
 import type { Ids } from '../ports/system.ts';
 import type { Target, Transport } from '../ports/transport.ts';
 import { reachOf } from './reach.ts';
+import { UNREAD } from '../words/unread.ts';
 
 export interface OfferReaderParts {
   /** A new transport each time; the reader closes it. */
@@ -47,7 +48,7 @@ export function createOfferReader(parts: OfferReaderParts): OfferReader {
     member: Member,
     stopping: AbortSignal,
   ): Promise<Result<T, string>> {
-    if (stopping.aborted) return err('not asked: stopping');
+    if (stopping.aborted) return err(UNREAD.stopping());
     const transport = parts.connect();
     const end = (): void => void transport.close();
     stopping.addEventListener('abort', end, { once: true });

@@ -7,6 +7,7 @@ import type { Reach } from '../domain/facts/observation.ts';
 import { clipText, decodeText } from '../lxd/parse/bytes.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
+import { UNREAD } from '../words/unread.ts';
 
 /** Null when the text ran to its end and its output is to be read. */
 export function reachOf(outcome: ExecOutcome): Reach | null {
@@ -14,9 +15,9 @@ export function reachOf(outcome: ExecOutcome): Reach | null {
     case 'exited':
       return reachOfExit(outcome);
     case 'signalled':
-      return { kind: 'lost', text: `the probe was ended by ${clipText(outcome.signal)}` };
+      return { kind: 'lost', text: UNREAD.signalled(clipText(outcome.signal)) };
     case 'timed-out':
-      return { kind: 'timed-out', text: 'no answer in time' };
+      return { kind: 'timed-out', text: UNREAD.timedOut() };
     case 'lost':
       return { kind: 'lost', text: clipText(outcome.reason) };
     case 'host-key-refused':
@@ -35,7 +36,7 @@ function reachOfExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reach |
   if (outcome.code !== 0 && (isSudoRefusal(stderr) || isLastWordOfSudo(outcome, stderr))) {
     return { kind: 'sudo-refused', text: clipText(stderr) };
   }
-  if (outcome.truncated) return { kind: 'garbled', text: 'the answer is longer than a probe’s can be' };
+  if (outcome.truncated) return { kind: 'garbled', text: UNREAD.tooLong() };
   // A probe always has an answer; without one the text never ran, and what was said instead is the reason.
   if (outcome.code === 0 && (outcome.stdout.length > 0 || stderr === '')) return null;
   const said = clipText(stderr) || clipText(decodeText(outcome.stdout.subarray(0, 2000)));

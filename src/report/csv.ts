@@ -4,8 +4,9 @@
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { visibleLine, visibleLines } from '../domain/base/visible.ts';
-import type { ReportSubject } from './subject.ts';
-import { isoTime, textOf } from './phrases.ts';
+import type { ReportSubject } from '../domain/timeline/subject.ts';
+import { textOf } from '../words/report/phrases.ts';
+import { isoTime } from '../words/cards/values.ts';
 
 export const CSV_COLUMNS = [
   'sequence',

@@ -4,7 +4,7 @@ import { reportCsv } from './csv.ts';
 import { reportHtml } from './html.ts';
 import { reportJson } from './json.ts';
 import { reportMarkdown } from './markdown.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { reportSvg } from './svg/picture.ts';
 
 export const TEXT_FORMATS = ['md', 'json', 'csv', 'html', 'svg'] as const;

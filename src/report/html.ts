@@ -6,22 +6,14 @@ import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { explanationWords } from '../words/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from './facts.ts';
+import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../words/report/sections.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, contentPolicy } from './html-page.ts';
-import type { ReportSubject } from './subject.ts';
+import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { reportSvg } from './svg/picture.ts';
-import {
-  commandsRun,
-  groupOf,
-  isOneDay,
-  isoTime,
-  KIND_GROUPS,
-  marksOf,
-  runWords,
-  seconds,
-  stepWords,
-  titleOf,
-} from './phrases.ts';
+import { commandsRun } from './commands-run.ts';
+import { groupOf, isOneDay, KIND_GROUPS, marksOf, runWords, stepWords, titleOf } from '../words/report/phrases.ts';
+import { isoTime, shortTime } from '../words/cards/values.ts';
+import { REPORT_PAGE, chainWords } from '../words/report/page.ts';
 
 export function reportHtml(subject: ReportSubject): string {
   const title = escape(titleOf(subject));
@@ -38,20 +30,20 @@ export function reportHtml(subject: ReportSubject): string {
     `<style>${PAGE_STYLE}</style>`,
     '</head>',
     '<body>',
-    '<a class="skip" href="#timeline">Skip to the timeline</a>',
+    `<a class="skip" href="#timeline">${REPORT_PAGE.skip()}</a>`,
     `<header><h1>${title}</h1>`,
-    `<p>Made ${time(subject.madeAt)} by ${escape(subject.generator)}. All times are UTC.</p></header>`,
+    `<p>${REPORT_PAGE.made(time(subject.madeAt), escape(subject.generator))}</p></header>`,
     '<main>',
-    `<figure tabindex="0" role="region" aria-label="Picture of the timeline">${reportSvg(subject, 'auto', 'embedded').trim()}</figure>`,
+    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.picture()}">${reportSvg(subject, 'auto', 'embedded').trim()}</figure>`,
     ...section('summary', 'Summary', [pairs(subject)]),
     ...section('impact', 'Impact', impact(subject)),
     ...section('detection', 'Detection', list(detectionOf(subject))),
     ...section('timeline', 'Timeline', timeline(subject)),
     ...section('commands', 'Commands run', commands(subject.runs)),
-    ...section('helped', 'What helped', list(helpedBy(subject), 'Nothing is on record.')),
-    ...section('left', 'Left to do', list(leftToDo(subject), 'Nothing that the record knows of.')),
+    ...section('helped', 'What helped', list(helpedBy(subject), REPORT_PAGE.nothingHelped())),
+    ...section('left', REPORT_PAGE.leftToDo(), list(leftToDo(subject), REPORT_PAGE.nothingLeft())),
     '</main>',
-    `<footer><p>${chainLine(subject)}</p></footer>`,
+    `<footer><p>${chainWords(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
@@ -84,7 +76,7 @@ function impact(subject: ReportSubject): readonly string[] {
   );
   return [
     ...list(sentences),
-    '<table><thead><tr><th scope="col">Member</th><th scope="col">Not serving</th><th scope="col">What it did</th></tr></thead>',
+    `<table><thead><tr>${REPORT_PAGE.impactColumns().map(columnHead).join('')}</tr></thead>`,
     `<tbody>${rows.join('\n')}</tbody></table>`,
   ];
 }
@@ -94,7 +86,7 @@ function timeline({ entries, members, range }: ReportSubject): readonly string[]
   const shown = KIND_GROUPS.filter((kind) => kinds.has(kind));
   return [
     '<form id="filter" hidden><fieldset><legend>Show</legend>',
-    `<label>Member <select id="member"><option value="">all</option><option value="-">none: the cluster</option>${members.map((name) => `<option>${escape(name)}</option>`).join('')}</select></label>`,
+    `<label>Member <select id="member"><option value="">all</option><option value="-">${REPORT_PAGE.noMember()}</option>${members.map((name) => `<option>${escape(name)}</option>`).join('')}</select></label>`,
     ...shown.map(
       (kind) => `<label class="k"><input type="checkbox" name="kind" value="${kind}" checked> ${kind}</label>`,
     ),
@@ -103,11 +95,15 @@ function timeline({ entries, members, range }: ReportSubject): readonly string[]
     `<p id="count" role="status">${entries.length} ${entries.length === 1 ? 'entry' : 'entries'}.</p>`,
     '<div class="wide" tabindex="0" role="region" aria-label="Entries">',
     `<table id="timeline"${isOneDay(range) ? ' class="one-day"' : ''}><thead><tr>`,
-    ...['#', 'When', 'Kind', 'Who', 'Member', 'What'].map((name) => `<th scope="col">${name}</th>`),
+    ...['#', 'When', 'Kind', 'Who', 'Member', 'What'].map(columnHead),
     '</tr></thead><tbody>',
     ...entries.map(row),
     '</tbody></table></div>',
   ];
+}
+
+function columnHead(name: string): string {
+  return `<th scope="col">${name}</th>`;
 }
 
 function row(ordered: OrderedEntry): string {
@@ -130,7 +126,7 @@ function row(ordered: OrderedEntry): string {
 }
 
 function commands(runs: readonly Run[]): readonly string[] {
-  if (runs.length === 0) return ['<p>No run belongs to this.</p>'];
+  if (runs.length === 0) return [`<p>${REPORT_PAGE.noRun()}</p>`];
   return runs.flatMap((run) => {
     const sent = commandsRun(run).map(({ id, text, steps }) => {
       const members = steps.map(
@@ -142,7 +138,7 @@ function commands(runs: readonly Run[]): readonly string[] {
     const why = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
     const told = explanationWords(run);
     const end = told === null ? [] : [`<p>${escape(told)}</p>`];
-    const none = sent.length === 0 ? ['<p>Nothing was sent to any member.</p>'] : sent;
+    const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
     return [
       `<h3>Run ${run.id}: ${run.strategy}</h3>`,
       `<p>${escape(runWords(run))}</p>`,
@@ -155,18 +151,12 @@ function commands(runs: readonly Run[]): readonly string[] {
   });
 }
 
-function chainLine({ head }: ReportSubject): string {
-  return head === null
-    ? 'The chain is empty.'
-    : `The chain’s head when this was made: entry ${head.sequence}, <code>${head.hash}</code>. Check it with <code>lockstep audit verify --expect ${head.hash}</code>.`;
-}
-
 /** Paper leaves the date out where all of it is of one day. */
 function timeOfRow(at: number): string {
-  const [date = '', rest = ''] = seconds(at).split(' ');
+  const [date = '', rest = ''] = shortTime(at).split(' ');
   return `<time datetime="${isoTime(at)}"><span class="d">${date} </span>${rest}</time>`;
 }
 
 function time(at: number): string {
-  return `<time datetime="${isoTime(at)}">${seconds(at)}</time>`;
+  return `<time datetime="${isoTime(at)}">${shortTime(at)}</time>`;
 }

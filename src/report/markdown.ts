@@ -6,17 +6,20 @@ import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { explanationWords } from '../words/runs/run.ts';
 import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from './facts.ts';
-import type { ReportSubject } from './subject.ts';
-import { commandsRun, marksOf, runWords, seconds, stepWords, titleOf } from './phrases.ts';
+import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../words/report/sections.ts';
+import type { ReportSubject } from '../domain/timeline/subject.ts';
+import { commandsRun } from './commands-run.ts';
+import { marksOf, runWords, stepWords, titleOf } from '../words/report/phrases.ts';
+import { shortTime } from '../words/cards/values.ts';
+import { REPORT_PAGE, chainWords } from '../words/report/page.ts';
 
-const TO_FILL_IN = '*To be filled in.*';
+const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
 
 export function reportMarkdown(subject: ReportSubject): string {
   return [
     `# ${escape(titleOf(subject))}`,
     '',
-    `Made ${seconds(subject.madeAt)} by ${escape(subject.generator)}. All times are UTC.`,
+    REPORT_PAGE.made(shortTime(subject.madeAt), escape(subject.generator)),
     '',
     ...section('Summary', pairs(subject)),
     ...section('Impact', impact(subject)),
@@ -26,11 +29,9 @@ export function reportMarkdown(subject: ReportSubject): string {
     ...section('What helped', [...bullets(helpedBy(subject)), '', TO_FILL_IN]),
     ...section('Follow-ups', [
       ...leftToDo(subject).map((line) => `- [ ] ${escape(line)}`),
-      '- [ ] What would have told us earlier?',
-      '- [ ] What would have made this impossible?',
-      '- [ ] Owner and date for each of these',
+      ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),
     ]),
-    chainLine(subject),
+    chainWords(subject, (text) => `\`${text}\``),
     '',
   ].join('\n');
 }
@@ -50,14 +51,15 @@ function pairs(subject: ReportSubject): readonly string[] {
 function impact(subject: ReportSubject): readonly string[] {
   const { sentences, members } = impactOf(subject);
   const rows = members.map(({ member, out, states }) => `| ${escape(member)} | ${escape(out)} | ${escape(states)} |`);
-  const table = rows.length === 0 ? [] : ['', '| Member | Not serving | What it did |', '|---|---:|---|', ...rows];
+  const table =
+    rows.length === 0 ? [] : ['', `| ${REPORT_PAGE.impactColumns().join(' | ')} |`, '|---|---:|---|', ...rows];
   return [...bullets(sentences), ...table, '', TO_FILL_IN];
 }
 
 function timeline(entries: readonly OrderedEntry[]): readonly string[] {
   if (entries.length === 0) return ['No entries.'];
   return [
-    '| # | When | Who | Member | What | Known |',
+    `| ${REPORT_PAGE.entryColumns().join(' | ')} |`,
     '|---:|---|---|---|---|---|',
     ...entries.map(row),
     ...entries.flatMap(quotation),
@@ -69,7 +71,7 @@ function row(ordered: OrderedEntry): string {
   const { author, link } = entry;
   const source = [...(author === undefined ? [] : [`written by ${author}`]), ...(link === undefined ? [] : [link])];
   const known = [...marksOf(ordered), ...source].map(escape).join('; ');
-  return `| ${entry.sequence} | ${seconds(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(entry.text)} | ${known} |`;
+  return `| ${entry.sequence} | ${shortTime(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(entry.text)} | ${known} |`;
 }
 
 function quotation({ entry }: OrderedEntry): readonly string[] {
@@ -78,7 +80,7 @@ function quotation({ entry }: OrderedEntry): readonly string[] {
 }
 
 function commands(runs: readonly Run[]): readonly string[] {
-  if (runs.length === 0) return ['No run belongs to this.'];
+  if (runs.length === 0) return [REPORT_PAGE.noRun()];
   return runs.flatMap((run) => {
     const sent = commandsRun(run).flatMap(({ id, text, steps }) => [
       `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
@@ -91,13 +93,7 @@ function commands(runs: readonly Run[]): readonly string[] {
     const why = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
     const told = explanationWords(run);
     const end = told === null ? [] : [escape(told), ''];
-    const none = sent.length === 0 ? ['Nothing was sent to any member.', ''] : sent;
+    const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
     return [`### Run ${run.id}: ${run.strategy}`, '', escape(runWords(run)), '', ...why, ...end, ...none];
   });
-}
-
-function chainLine({ head }: ReportSubject): string {
-  return head === null
-    ? 'The chain is empty.'
-    : `The chain’s head when this was made: entry ${head.sequence}, \`${head.hash}\`. Check it with \`lockstep audit verify --expect ${head.hash}\`.`;
 }

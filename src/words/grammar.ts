@@ -56,3 +56,36 @@ export function quoteWords(said: string): string {
 export function mebibytes(bytes: number): string {
   return `${Math.floor(bytes / 1024 / 1024)} MiB`;
 }
+
+export function plural(count: number, one: string, many: string = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+/** As it stands within a sentence; what begins with a name keeps its letters. */
+export function lowered(title: string): string {
+  return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
+}
+
+/** As many whole sentences as so many characters take; where not even one does, its beginning and an ellipsis. */
+export function shortened(text: string, most: number): string {
+  if (text.length <= most) return text;
+  const sentences = sentencesOf(text);
+  let kept = '';
+  for (const sentence of sentences) {
+    const more = kept === '' ? sentence : `${kept} ${sentence}`;
+    if (more.length > most) break;
+    kept = more;
+  }
+  if (kept !== '') return kept;
+  // Not in the middle of a word.
+  return `${text
+    .slice(0, most - 2)
+    .replace(/[\s,;:]+\S*$/, '')
+    .toWellFormed()} …`;
+}
+
+const SENTENCES = new Intl.Segmenter('en', { granularity: 'sentence' });
+
+export function sentencesOf(text: string): readonly string[] {
+  return [...SENTENCES.segment(text)].map(({ segment }) => segment.trim()).filter((sentence) => sentence !== '');
+}

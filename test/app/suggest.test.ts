@@ -2,8 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { distance, suggest } from '../../src/app/line/suggest.ts';
+import { suggest } from '../../src/app/line/suggest.ts';
 import { unknownCommand } from '../../src/app/line/unknown-command.ts';
+import { editDistance } from '../../src/domain/base/edit-distance.ts';
 
 describe('distance', () => {
   test.each([
@@ -14,14 +15,14 @@ describe('distance', () => {
     ['kitten', 'sitting', 3],
     ['abc', '', 3],
   ])('%j to %j is %i', (a, b, far) => {
-    expect(distance(a, b)).toBe(far);
+    expect(editDistance(a, b)).toBe(far);
   });
 
   test('is the same both ways, and at most the longer length', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 12 }), fc.string({ maxLength: 12 }), (a, b) => {
-        expect(distance(a, b)).toBe(distance(b, a));
-        expect(distance(a, b)).toBeLessThanOrEqual(Math.max(a.length, b.length));
+        expect(editDistance(a, b)).toBe(editDistance(b, a));
+        expect(editDistance(a, b)).toBeLessThanOrEqual(Math.max(a.length, b.length));
       }),
     );
   });

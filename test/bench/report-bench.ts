@@ -4,7 +4,7 @@
  */
 import { createPicture } from '../../src/adapters/picture/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
-import { createSubject, type ReportSubject } from '../../src/report/subject.ts';
+import { createSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
 import { createWorld } from '../app/world.ts';
 import { anEntry } from '../contract/store-fixtures.ts';

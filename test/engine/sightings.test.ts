@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { recordLook } from '../../src/app/look/findings-memory.ts';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import { lanesOf } from '../../src/report/lanes.ts';
+import { lanesOf } from '../../src/domain/timeline/lanes.ts';
 import { aSubject } from '../report/subjects.ts';
 import { aCluster } from '../support/cluster.ts';
 import { aRig, type Rig } from '../support/engine.ts';

@@ -3,7 +3,7 @@ import { assertNever } from '../../src/domain/base/assert-never.ts';
 import { linesOf, MOST_LINES } from '../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../src/chat/message.ts';
 import { gridLines, listItem } from '../../src/chat/table.ts';
-import { shortTime } from '../../src/words/cards.ts';
+import { shortTime } from '../../src/words/cards/values.ts';
 import { nameOf } from './people.ts';
 import type { Picture } from './picture.ts';
 

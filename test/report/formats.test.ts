@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { reportCsv } from '../../src/report/csv.ts';
 import { fileNameOf, renderReport, REPORT_FORMATS, TEXT_FORMATS } from '../../src/report/formats.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
-import type { ReportSubject } from '../../src/report/subject.ts';
+import type { ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
 import { READERS } from './readers.ts';
 import { allOf, anEntry, aSubject, readCsv, readMarkup, textIn, type Read } from './subjects.ts';

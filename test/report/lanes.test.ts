@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/base/ids.ts';
 import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { impactOf } from '../../src/report/facts.ts';
-import { lanesOf, lengthOf, outagesOf } from '../../src/report/lanes.ts';
+import { impactOf } from '../../src/words/report/sections.ts';
+import { lanesOf, lengthOf, outagesOf } from '../../src/domain/timeline/lanes.ts';
 import { ticksOf } from '../../src/report/svg/axis.ts';
 import { picturedRange } from '../../src/report/svg/frame.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';

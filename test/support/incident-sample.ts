@@ -6,7 +6,7 @@ import { createPicture } from '../../src/adapters/picture/resvg.ts';
 import { entryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { reportHtml } from '../../src/report/html.ts';
-import { createSubject, type ReportSubject } from '../../src/report/subject.ts';
+import { createSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
 import { at, CLUSTER, FIRST, INCIDENT, MEMBERS, SECOND, theIncident, theRun } from './incident-cast.ts';
 import { looks, stepsOf, story, type Told } from './incident-story.ts';

@@ -18,7 +18,7 @@ function visit(value: unknown, found: string[]): void {
   if (Array.isArray(value)) for (const each of value) visit(each, found);
   if (!isNode(value) || isForDevelopers(value)) return;
   const text = textOf(value);
-  if (text !== null && wordsIn(text) >= 3 && !SQL.test(text)) found.push(text);
+  if (text !== null && wordsIn(withoutTags(text)) >= 3 && !SQL.test(text)) found.push(text);
   for (const field of Object.values(value)) visit(field, found);
 }
 
@@ -45,4 +45,9 @@ function textOf(node: Node): string | null {
 
 function wordsIn(text: string): number {
   return [...text.matchAll(/(?<![^\s("“‘[])[A-Za-z][a-z’']*(?:-[a-z]+)*(?=[\s,.:;!?)\]"”]|$)/g)].length;
+}
+
+/** Of a tag of HTML or SVG people get only its label. */
+function withoutTags(text: string): string {
+  return text.replaceAll(/<\w+ [^<>]*="[^<>]*>/g, (tag) => ` ${/aria-label="([^"]*)"/.exec(tag)?.[1] ?? ''} `);
 }

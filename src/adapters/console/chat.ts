@@ -5,7 +5,7 @@
 import type { Action } from '../../chat/message.ts';
 import type { Data, RunData } from '../../domain/data.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { RUN_WORDS, STEP_SIGN } from '../../words/cards.ts';
+import { RUN_WORDS, STEP_SIGN } from '../../words/cards/values.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { visibleLine } from '../../chat/visible.ts';

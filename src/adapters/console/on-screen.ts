@@ -4,7 +4,7 @@
  * card says it, and neither is what a button of the card would show.
  */
 import type { Message } from '../../chat/message.ts';
-import { describeSoFar } from '../../words/cards.ts';
+import { describeSoFar } from '../../words/cards/values.ts';
 import type { Data } from '../../domain/data.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';

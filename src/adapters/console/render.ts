@@ -5,7 +5,7 @@
 import { assertNever } from '../../domain/base/assert-never.ts';
 import type { Block, Inline, Message } from '../../chat/message.ts';
 import { visibleLine, visibleLines } from '../../chat/visible.ts';
-import { SEVERITY_SIGN, shortTime } from '../../words/cards.ts';
+import { SEVERITY_SIGN, shortTime } from '../../words/cards/values.ts';
 import { padTo, widthOf } from '../../chat/columns.ts';
 import { unbroken, wrap } from './columns.ts';
 import type { Style } from './style.ts';

@@ -3,7 +3,7 @@
  * are left to `render.ts`, which knows the files.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { shortTime } from '../../words/cards.ts';
+import { shortTime } from '../../words/cards/values.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
 import { cut } from '../kit/cut.ts';

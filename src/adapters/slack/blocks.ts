@@ -4,7 +4,7 @@
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { shortTime } from '../../words/cards.ts';
+import { shortTime } from '../../words/cards/values.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
 import { cut } from '../kit/cut.ts';
 import type { Part } from './clamp.ts';

@@ -17,8 +17,8 @@ import type { HandleInbound } from './inbound.ts';
 import { visibleIncidents } from '../incident/incident-choice.ts';
 import { findMemberMemory } from '../look/member-states.ts';
 import { findCommand, type Command, type ParamType } from '../call/registry.ts';
-import { distance } from '../line/suggest.ts';
 import type { Choice, SuggestRequest, Surface } from './surface.ts';
+import { editDistance } from '../../domain/base/edit-distance.ts';
 
 /** Discord's limit on choices, and the port's. */
 const MOST_CHOICES = 25;
@@ -109,7 +109,7 @@ function bestFirst(all: readonly Choice[], typed: string): readonly Choice[] {
     if (name === wanted) return 0;
     if (name.startsWith(wanted)) return 1;
     if (label.toLowerCase().includes(wanted)) return 2;
-    return wanted.length >= 3 && distance(wanted.slice(0, 64), name) <= Math.max(1, Math.floor(name.length / 3))
+    return wanted.length >= 3 && editDistance(wanted.slice(0, 64), name) <= Math.max(1, Math.floor(name.length / 3))
       ? 3
       : 4;
   };

@@ -4,7 +4,7 @@
  * its beginning. Without a digit it may begin a sentence (`is fixed`, `rack`), which only somebody who knows the ids can tell. Pure.
  */
 import { isDashAlone } from './option-word.ts';
-import { distance } from './suggest.ts';
+import { editDistance } from '../../domain/base/edit-distance.ts';
 
 export type IdKind = 'run' | 'incident';
 
@@ -98,7 +98,7 @@ export function readFirstWord(kind: IdKind, text: string, ids: readonly string[]
   const typed = idTyped(withoutMarks(first).toLowerCase());
   const isOther = isWholeId(kind === 'run' ? 'incident' : 'run', typed);
   if (!/\d/.test(typed) || isOther || Math.abs(typed.length - ID_LENGTH) > 2) return null;
-  const near = ids.find((id) => distance(typed, id) <= 2) ?? null;
+  const near = ids.find((id) => editDistance(typed, id) <= 2) ?? null;
   const isId =
     isWholeId(kind, typed) ||
     /^\P{ASCII}/u.test(typed) ||

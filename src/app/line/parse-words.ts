@@ -9,8 +9,9 @@ import { findOption, readOptionWord } from './option-word.ts';
 import { bad, parseValue, type Vocabulary } from './parse-value.ts';
 import { placeArguments, type ParsedLine, type Plain } from './place-arguments.ts';
 import { usageOf, type Command, type Value } from '../call/registry.ts';
-import { distance, suggest } from './suggest.ts';
+import { suggest } from './suggest.ts';
 import type { Word } from './tokenize.ts';
+import { editDistance } from '../../domain/base/edit-distance.ts';
 
 /** `words` are what stands behind the command in `line`. */
 export function readWords(
@@ -124,7 +125,7 @@ function unknownOption(command: Command, word: Word): Problem | null {
 
 /** One letter too many, too few or wrong, or two that changed places, in a name of some length. */
 function isSlip(typed: string, name: string): boolean {
-  return name.length >= 5 && distance(typed, name) <= 2;
+  return name.length >= 5 && editDistance(typed, name) <= 2;
 }
 
 function misused(command: Command, text: string): Problem {

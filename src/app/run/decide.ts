@@ -3,7 +3,7 @@
  * refused attempt without using the button up; a decision is one commit, and an approved run starts.
  */
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { againCommand } from '../../words/cards.ts';
+import { againCommand } from '../../words/cards/values.ts';
 import type { ClusterName, RunId } from '../../domain/base/ids.ts';
 import { describePerson, principalOf, type Person } from '../../domain/policy/person.ts';
 import { takesGlass, type Refusal, type RefusalReason } from '../../domain/plan/plan.ts';

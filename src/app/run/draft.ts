@@ -2,7 +2,7 @@
  * From a plan to a run that waits for its approval: its card, its buttons and its entries in one commit. Owns that a cluster takes one run
  * at a time, and what is said of the one that has it.
  */
-import type { UpgradeAside } from '../../chat/views/brief.ts';
+import type { UpgradeAside } from '../../words/cards/brief.ts';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { takesGlass, type Plan, type Planned, type Refusal } from '../../domain/plan/plan.ts';

@@ -3,7 +3,7 @@
  * rendered at any delivery. Written before the run is drafted; one without a run means nothing.
  */
 import type { RunId } from '../../domain/base/ids.ts';
-import type { UpgradeAside } from '../../chat/views/brief.ts';
+import type { UpgradeAside } from '../../words/cards/brief.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
 import type { Store } from '../../ports/store.ts';
 

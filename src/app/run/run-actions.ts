@@ -1,6 +1,6 @@
 /** The buttons that a run offers in its present state, and what a pressed one means. */
 import type { Action } from '../../chat/message.ts';
-import { againCommand } from '../../words/cards.ts';
+import { againCommand } from '../../words/cards/values.ts';
 import { takesGlass } from '../../domain/plan/plan.ts';
 import {
   isAppointed,

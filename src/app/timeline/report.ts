@@ -9,7 +9,7 @@ import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { FilePart } from '../../ports/chat.ts';
 import { fileNameOf, FORMAT_WORDS, renderReport, type ReportFormat } from '../../report/formats.ts';
-import { createSubject, type ReportSubject, type SubjectKind } from '../../report/subject.ts';
+import { createSubject, type ReportSubject, type SubjectKind } from '../../domain/timeline/subject.ts';
 import { reportSvg } from '../../report/svg/picture.ts';
 import type { AppDeps } from '../call/deps.ts';
 

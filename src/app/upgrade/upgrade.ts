@@ -5,7 +5,7 @@
 import { joinedMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { type ClusterName, type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
 import { diagnose } from '../../domain/diagnose/index.ts';
-import { shortVersion } from '../../words/cards.ts';
+import { shortVersion } from '../../words/cards/values.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Staging } from '../../domain/facts/staging.ts';
 import type { Planned, Refusal, RefusalCode, RefusalReason } from '../../domain/plan/plan.ts';

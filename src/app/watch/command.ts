@@ -1,6 +1,6 @@
 /** `watch on|off|list|mute`: what people say about the watch, kept for good, and what is watched now. */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
-import { shortTime } from '../../words/cards.ts';
+import { shortTime } from '../../words/cards/values.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
 import { err } from '../../domain/base/result.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';

@@ -5,7 +5,9 @@ import type { Problem } from '../../domain/base/problem.ts';
 import { fitting, MOST_LINES } from '../budget.ts';
 import { fields, heading, message, nextCommand, nextWords, people, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
-import { orUnknown, plural } from '../../words/cards.ts';
+import { orUnknown } from '../../words/cards/values.ts';
+import { plural } from '../../words/grammar.ts';
+import { VERDICT_WORDS, ANSWER_CARD } from '../../words/cards/answers.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
   return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: refusal.next };
@@ -22,7 +24,7 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
   const next =
     named.length === 0 ? nextWords(refusal.next) : text('Next: Ask ', ...people(named, MOST_NAMED, 'or'), '.');
   return message(
-    `${title}: ${texts[0] ?? 'there is no reason on record.'}`,
+    `${title}: ${texts[0] ?? ANSWER_CARD.noReason()}`,
     'warning',
     [
       heading(title),
@@ -49,12 +51,6 @@ export function problemMessage(problem: Problem): Message {
   ]);
 }
 
-const VERDICT_WORDS: Readonly<Record<CheckData['verdict'], string>> = {
-  safe: 'can be done',
-  unsafe: 'would strand the cluster',
-  unknown: 'can’t be judged',
-};
-
 export function checkMessage(data: CheckData): Message {
   const title = `Moving ${data.cluster} to ${data.to} ${VERDICT_WORDS[data.verdict]}`;
   const tone = data.verdict === 'safe' ? 'good' : data.verdict === 'unsafe' ? 'danger' : 'warning';
@@ -63,7 +59,7 @@ export function checkMessage(data: CheckData): Message {
     ...data.reasons.map((reason) => text(`• ${reason}`)),
     fields([
       ['API extensions there', orUnknown(data.count)],
-      ['Database schema there', orUnknown(data.schema)],
+      [ANSWER_CARD.schemaThere(), orUnknown(data.schema)],
       ['Fixed in', data.fixedIn ?? 'unknown'],
       ['Order', data.order.length === 0 ? null : data.order.join(' → ')],
     ]),

@@ -4,7 +4,9 @@ import type { Run } from '../../domain/run/run.ts';
 import type { StepSays } from '../../domain/says/step.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration, isoTime } from '../../words/cards.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { isoTime } from '../../words/cards/values.ts';
+import { BACKUP_TABLE } from '../../words/cards/run.ts';
 
 /** What a member says of its copy; null where it is none of that. */
 function copyOf(note: StepSays | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
@@ -38,21 +40,17 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
   if (backups.length === 0) return [];
   return [
     table(
-      ['backup on', 'bytes', 'age', 'what it is'],
+      ['backup on', 'bytes', 'age', BACKUP_TABLE.kind()],
       backups.map(({ member, bytes, at, restorable, prunedAt }) => [
         member,
         String(bytes),
         at === null ? '?' : describeDuration(now - Date.parse(at)),
-        prunedAt === null
-          ? restorable
-            ? 'whole, of a stopped database'
-            : 'evidence, not restorable'
-          : 'removed by policy',
+        prunedAt === null ? (restorable ? BACKUP_TABLE.restorable() : BACKUP_TABLE.evidence()) : BACKUP_TABLE.pruned(),
       ]),
     ),
     code(
       backups.map(({ member, path, sha256 }) => `${member} ${path} sha256 ${sha256}`).join('\n'),
-      'Where they lie, and their hashes',
+      BACKUP_TABLE.places(),
     ),
   ];
 }

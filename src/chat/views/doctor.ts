@@ -3,7 +3,7 @@ import type { DoctorData } from '../../domain/data.ts';
 import { fitting, MOST_LINES } from '../budget.ts';
 import { heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message, Tone } from '../message.ts';
-import { plural } from '../../words/cards.ts';
+import { plural } from '../../words/grammar.ts';
 
 const SIGN = { ok: '✓', warn: '!', fail: '✗' } as const;
 

@@ -7,11 +7,12 @@ import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
 import { actOf, causeOf, nextOf, titleOf } from '../../words/findings/index.ts';
 import { evidenceWords } from '../../words/evidence.ts';
-import { sentencesOf } from '../budget.ts';
+import { sentencesOf, listAll } from '../../words/grammar.ts';
 import { code, divider, heading, message, note, strong, text, wayParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { isoTime, listOf, SEVERITY_SIGN, shortTime } from '../../words/cards.ts';
+import { isoTime, SEVERITY_SIGN, shortTime } from '../../words/cards/values.ts';
 import { toneOf } from './status.ts';
+import { EXPLANATION_CARD } from '../../words/cards/status.ts';
 
 /** Evidence lines and extension names per finding. */
 export interface ExplanationDepth {
@@ -52,7 +53,7 @@ export function explanationMessage(
 ): Message {
   const first = diagnosis.findings[0];
   return message(
-    `${cluster}: ${first === undefined ? 'nothing to explain' : titleOf(first)}`,
+    `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : titleOf(first)}`,
     toneOf(diagnosis),
     diagnosis.findings.flatMap((finding, index) => [
       ...(index === 0 ? [] : [divider]),
@@ -68,9 +69,9 @@ function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDept
   return [
     heading(`${SEVERITY_SIGN[finding.severity]} ${titleOf(finding)}`),
     text(why),
-    text(strong('What to do: '), ...wayParts({ ...finding.way, act: actOf(finding) })),
+    text(strong(EXPLANATION_CARD.whatToDo()), ...wayParts({ ...finding.way, act: actOf(finding) })),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
-    ...(finding.members.length === 0 ? [] : [note(`About ${listOf(finding.members)}.`)]),
+    ...(finding.members.length === 0 ? [] : [note(`About ${listAll(finding.members)}.`)]),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),
     ...missingBlocks(cluster, finding.extensionsMissing, depth.names),
   ];
@@ -94,7 +95,7 @@ function missingBlocks(cluster: string, names: readonly string[], most: number):
   if (names.length === 0) return [];
   const shown = names.slice(0, most);
   return [
-    code(shown.join(', '), `API extensions that the lower LXD does not have (${names.length})`),
+    code(shown.join(', '), EXPLANATION_CARD.missingExtensions(names.length)),
     ...cutNote(cluster, names.length - shown.length, 'name'),
   ];
 }

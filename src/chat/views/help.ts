@@ -2,6 +2,7 @@
 import type { HelpData } from '../../domain/data.ts';
 import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
+import { HELP_CARD } from '../../words/cards/answers.ts';
 
 /** What help says of a command; made from its definition. */
 export interface CommandDoc {
@@ -20,11 +21,11 @@ export function helpData(docs: readonly CommandDoc[]): HelpData {
 
 /** `notes` are lines of the installation: clusters, rehearsal scenarios. */
 export function helpMessage(docs: readonly CommandDoc[], notes: readonly string[]): Message {
-  return message('What Lockstep can do', 'neutral', [
-    heading('What Lockstep can do'),
-    text('Members of an LXD cluster must move in lockstep. When they do not, Lockstep says why, and brings them back.'),
+  return message(HELP_CARD.title(), 'neutral', [
+    heading(HELP_CARD.title()),
+    text(HELP_CARD.lead()),
     table(
-      ['command', 'who', 'what it does'],
+      ['command', 'who', HELP_CARD.does()],
       docs.map((doc) => [doc.name, doc.who, doc.summary]),
     ),
     ...notes.map((line) => note(line)),

@@ -4,7 +4,10 @@ import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration, listOf, plural, standsWords } from '../../words/cards.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { standsWords } from '../../words/cards/values.ts';
+import { plural, listAll } from '../../words/grammar.ts';
+import { HOME_PAGE } from '../../words/cards/status.ts';
 
 export interface HomeView {
   readonly now: number;
@@ -29,14 +32,14 @@ export function homeMessage(view: HomeView): Message {
   const underWay = view.runs.filter(({ state }) => state !== 'awaiting-approval');
   const title = [
     plural(view.clusters.length, 'cluster'),
-    view.incidents.length === 0 ? 'no open incident' : plural(view.incidents.length, 'open incident'),
-    waiting.length === 0 ? 'nothing to approve' : `${plural(waiting.length, 'run')} to approve`,
+    view.incidents.length === 0 ? HOME_PAGE.noIncident() : plural(view.incidents.length, 'open incident'),
+    waiting.length === 0 ? HOME_PAGE.nothingToApprove() : `${plural(waiting.length, 'run')} to approve`,
   ].join(', ');
   const blocks = [
     heading('Lockstep'),
     note(title),
     ...section(
-      'Waits for approval',
+      HOME_PAGE.waits(),
       waiting.flatMap((run) => runBlocks(run, view.now)),
     ),
     ...section('Open incidents', view.incidents.map(incidentBlock)),
@@ -88,7 +91,7 @@ function troubledFirst(clusters: HomeView['clusters']): readonly ClusterView[] {
 function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
   const { name, memory } = cluster;
   const titles = (cluster.titles ?? []).slice(0, MOST_TITLES);
-  if (memory === null) return [text(strong(name), ': not looked at yet')];
+  if (memory === null) return [text(strong(name), HOME_PAGE.notLookedAt())];
   const ago = `${describeDuration(Math.max(0, now - memory.at))} ago`;
   const states = Object.entries(memory.states);
   if (isServing(cluster)) {
@@ -98,7 +101,7 @@ function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
   const serving = states.filter(([, state]) => state === 'serving').length;
   const troubled = [...new Set(states.map(([, state]) => state))].filter((state) => state !== 'serving');
   const others = troubled.map(
-    (state) => `; ${listOf(states.filter(([, each]) => each === state).map(([member]) => member))} ${state}`,
+    (state) => `; ${listAll(states.filter(([, each]) => each === state).map(([member]) => member))} ${state}`,
   );
   const head = `${serving} of ${plural(states.length, 'member')} serving${others.join('')}`;
   return [

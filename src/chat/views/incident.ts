@@ -3,13 +3,16 @@ import type { IncidentData, IncidentsData } from '../../domain/data.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
 import type { Incident, Moment } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { shortened } from '../budget.ts';
+import { shortened } from '../../words/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime, describeDuration, isoTime, shortTime } from '../../words/cards.ts';
-import { headlineOf, type Standing } from './headline.ts';
+import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { headlineOf, type Standing } from '../../words/cards/headline.ts';
 import { approvalBlocks, type PlanView } from './plan.ts';
-import { headOf, progressBlocks, toneOfRun } from './run.ts';
+import { headOf } from '../../words/cards/run.ts';
+import { progressBlocks, toneOfRun } from './run.ts';
+import { incidentsTitle, INCIDENT_CARD } from '../../words/cards/incident.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };
@@ -76,9 +79,9 @@ function headOfIncident({ incident, run, standings }: IncidentView): string {
   if (run !== null) return headOf(run);
   if (incident.state === 'resolved') return `resolved, after ${lastedOf(incident)}`;
   const down = headlineOf(standings);
-  if (incident.state === 'mitigated') return down ?? `in step again, after ${lastedOf(incident)}`;
+  if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(lastedOf(incident));
   const what = down ?? shortened(incident.title, LONGEST_HEAD);
-  return incident.lead === null ? `${what}. Nobody on it yet` : what;
+  return incident.lead === null ? INCIDENT_CARD.nobodyOnIt(what) : what;
 }
 
 /** In characters; the whole title stands below. */
@@ -110,7 +113,7 @@ function ownersNote({ incident, now }: IncidentView): Block {
   const { lead, severity, opened, summary, id } = incident;
   const parts = [
     summary,
-    lead === null ? null : `${lead} is on it`,
+    lead === null ? null : INCIDENT_CARD.onIt(lead),
     `${severity}, since ${clockTime(opened.at, now)}`,
     id,
   ];
@@ -126,11 +129,11 @@ export function incidentAnswer(words: string, incident: Incident, place: readonl
 export function incidentsMessage(incidents: readonly Incident[], cluster: string | null): Message {
   const [newest] = incidents;
   if (newest === undefined) {
-    const words = 'There has been no incident yet.';
+    const words = INCIDENT_CARD.none();
     return message(words, 'neutral', [text(words), nextCommand(`incident open ${cluster ?? '<cluster>'} <title>`)]);
   }
   const open = incidents.filter(({ state }) => state !== 'resolved').length;
-  const title = `${incidents.length === 1 ? 'One incident' : `${incidents.length} incidents, the newest first`}; ${open} open`;
+  const title = incidentsTitle(incidents.length, open);
   return message(title, open > 0 ? 'warning' : 'neutral', [
     heading(title),
     table(

@@ -2,7 +2,9 @@
 import type { DaemonWord } from '../../domain/data.ts';
 import type { MemberAssessment } from '../../domain/diagnose/types.ts';
 import { releaseOf } from '../../domain/facts/release.ts';
-import { DAEMON_SIGN, plural } from '../../words/cards.ts';
+import { DAEMON_SIGN } from '../../words/cards/values.ts';
+import { plural } from '../../words/grammar.ts';
+import { STATUS_CARD } from '../../words/cards/status.ts';
 
 /** Beyond that the rest is one row. */
 const MOST_ROWS = 4;
@@ -31,7 +33,7 @@ export function memberRows(members: readonly MemberAssessment[]): readonly (read
   const rest = rows.slice(shown.length).flat();
   return [
     ...shown.map((group) => rowOf(group, members, differ)),
-    ...(rest.length === 0 ? [] : [[plural(rest.length, 'other'), 'in other states']]),
+    ...(rest.length === 0 ? [] : [[plural(rest.length, 'other'), STATUS_CARD.otherStates()]]),
   ];
 }
 

@@ -3,7 +3,7 @@
  * rolled back, who may approve and until when. Owns the card and its `data`.
  */
 import type { PlanData } from '../../domain/data.ts';
-import { momentWords } from '../../words/spans.ts';
+import { momentWords, describeDuration } from '../../words/spans.ts';
 import { isBreakGlass, takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
 import type { Lapsed } from '../../domain/policy/standing.ts';
 import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
@@ -28,8 +28,10 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { clockTime, describeDuration, isoTime, listOf, shortVersion } from '../../words/cards.ts';
-import { briefOf, type UpgradeAside } from './brief.ts';
+import { clockTime, isoTime } from '../../words/cards/values.ts';
+import { briefOf, type UpgradeAside } from '../../words/cards/brief.ts';
+import { listAll } from '../../words/grammar.ts';
+import { waitsWords, guardWords, needsWords, nobodyMayWords, askedWords, PLAN_CARD } from '../../words/cards/plan.ts';
 
 export interface PlanView {
   /** Null for a dry run. */
@@ -90,7 +92,7 @@ export function planMessage(view: PlanView): Message {
       heading(title),
       ...loudWords(plan),
       ...approvalBlocks(view),
-      text(askedWords(view)),
+      text(askedWords(view.requestedBy, view.reason)),
       fields([...startFields(plan), ...briefOf(plan, view.upgrade)]),
       ...(run === null ? [nextCommand(askedFor(plan))] : [note(`${run} · ${plan.strategy}`)]),
     ],
@@ -102,7 +104,7 @@ export function planMessage(view: PlanView): Message {
 export function planDetailMessage(view: PlanView): Message {
   const { plan } = view;
   const words = planWords(plan);
-  const title = view.run === null ? `The plan for ${plan.cluster} in full` : `${view.run}: the plan in full`;
+  const title = view.run === null ? PLAN_CARD.dryRunInFull(plan.cluster) : PLAN_CARD.inFull(view.run);
   // Its own button would only say the same again.
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
   const blocks = [
@@ -111,45 +113,35 @@ export function planDetailMessage(view: PlanView): Message {
     fields([
       ['Outage', words.outage],
       ['Instances', words.instances],
-      ['Can’t be undone', words.irreversible.length === 0 ? 'nothing' : words.irreversible.join(' ')],
-      ['If it goes wrong', words.rollback],
+      [PLAN_CARD.irreversible(), words.irreversible.length === 0 ? 'nothing' : words.irreversible.join(' ')],
+      [PLAN_CARD.rollback(), words.rollback],
     ]),
     ...words.warnings.map((warning) => text(`! ${warning}`)),
     stagesTable(plan),
     ...statements(plan),
     ...exactTexts(view.compiled).map(folded),
-    ...(words.around.length === 0 ? [] : [note(`On the members: ${words.around.join(' ')}`)]),
+    ...(words.around.length === 0 ? [] : [note(PLAN_CARD.around(words.around.join(' ')))]),
     ...otherWays(view),
-    note(`Digest ${view.digest.slice(0, 12)}: an approval covers these very texts.`),
+    note(PLAN_CARD.digest(view.digest.slice(0, 12))),
   ];
   return message(title, 'neutral', blocks, actions);
 }
 
 function titleOf({ run, plan, approvals }: PlanView): string {
-  return `${plan.cluster}: ${run === null ? 'a plan, not asked for yet' : waitsWords(plan, approvals.length > 0)}`;
-}
-
-/** Break-glass is loud from the first line on. */
-export function waitsWords(plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade'>, isHalf: boolean): string {
-  const what = plan.upgrade === undefined ? 'a recovery' : `an upgrade to LXD ${shortVersion(plan.upgrade.version)}`;
-  return `${takesGlass(plan) ? 'BREAK-GLASS: ' : ''}${what} waits for ${isHalf ? 'one more approval' : 'approval'}`;
+  return `${plan.cluster}: ${run === null ? PLAN_CARD.notAskedFor() : waitsWords(plan, approvals.length > 0)}`;
 }
 
 function startFields({ startsAt }: Plan): readonly (readonly [string, string])[] {
   return startsAt === undefined ? [] : [['Starts', momentWords(startsAt)]];
 }
 
-function askedWords({ requestedBy, reason }: PlanView): string {
-  return reason === null ? `${requestedBy} asked for it.` : `${requestedBy} asked: “${reason}”`;
-}
-
 /** First of all, before anybody reads on. */
 function loudWords({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
   const holders = takesOver.map((holder) =>
-    text(strong(`This takes the cluster over from ${holder.installation}. `), takeOverWords(holder)),
+    text(strong(PLAN_CARD.takesOver(holder.installation)), takeOverWords(holder)),
   );
   if (!isBreakGlass(strategy)) return holders;
-  return [...holders, text(strong(`This gives ${givenUp?.member ?? 'a member'} up.`), ' It is never recommended.')];
+  return [...holders, text(strong(PLAN_CARD.givesUp(givenUp?.member ?? 'a member')), PLAN_CARD.neverRecommended())];
 }
 
 function stagesTable(plan: Plan): Block {
@@ -173,11 +165,7 @@ function statements(plan: Plan): readonly Block[] {
     stage.steps.flatMap(({ call }) => (call.kind === 'run-sql' ? call.statements : [])),
   );
   return [...patches.slice(0, 1), ...live].map((patch) =>
-    text(
-      'The change itself: the recorded number of API extensions becomes ',
-      strong(String(patch.target)),
-      ` in ${patch.rowIds.length === 1 && plan.strategy === 'sql-live' ? 'row' : 'rows'} ${patch.rowIds.join(', ')}, only where it is ${patch.oldCounts.join(' or ')} and the schema is ${patch.schema}, and only within ${patch.lifetimeS} s. ${patch.healingS === undefined ? 'Nothing else is written.' : `Beside it only cluster.healing_threshold, from ${patch.healingS} to 0.`}`,
-    ),
+    text(PLAN_CARD.change(), strong(String(patch.target)), guardWords(plan, patch)),
   );
 }
 
@@ -190,7 +178,7 @@ export function exactTexts(compiled: readonly CompiledStep[]): readonly Block[] 
     if (group === undefined) groups.set(key, { id: step.id, text: step.text, members: [step.member] });
     else group.members.push(step.member);
   }
-  return [...groups.values()].map((group) => code(group.text, `${group.id} on ${listOf(group.members)}, exactly:`));
+  return [...groups.values()].map((group) => code(group.text, `${group.id} on ${listAll(group.members)}, exactly:`));
 }
 
 function folded(block: Block): Block {
@@ -215,7 +203,7 @@ function otherWays({ alternatives, run, plan }: PlanView): readonly Block[] {
       .map(({ strategy, why }) => text('Another way: ', strong(strategy), `. ${why}`)),
     ...(none.length === 0
       ? []
-      : [note(`Not possible now: ${none.join(', ')}. Why: `, mono(`/lxd recover ${plan.cluster} --dry-run`))]),
+      : [note(PLAN_CARD.notPossible(none.join(', ')), mono(`/lxd recover ${plan.cluster} --dry-run`))]),
   ];
 }
 
@@ -224,10 +212,8 @@ export function approvalBlocks(view: PlanView): readonly Block[] {
   if (view.expiresAt === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
   const left = Math.max(1, view.required - given.length);
-  const needs = takesGlass(view.plan)
-    ? 'Needs a break-glass approval, with a reason, by '
-    : `Needs ${left === 1 ? 'one approval' : `${left} approvals`} by `;
-  const soFar = given.length === 0 ? '' : `Approved by ${listOf(given.map((record) => record.describedAs))}. `;
+  const needs = needsWords(view.plan, left);
+  const soFar = given.length === 0 ? '' : `Approved by ${listAll(given.map((record) => record.describedAs))}. `;
   const lapsed = view.lapsed ?? [];
   return [
     text(
@@ -250,7 +236,7 @@ const MOST_APPROVERS = 3;
 
 function whoMay({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
   if (approvers.length === 0) {
-    return [`nobody: ${takesGlass(plan) ? 'approvals.breakGlass is empty' : 'no approver is configured'}`];
+    return [nobodyMayWords(plan)];
   }
   return [...people(approvers, MOST_APPROVERS, 'or'), ...(allowRequester ? [] : [`, not by ${requestedBy}`])];
 }

@@ -4,25 +4,17 @@
  */
 import { assertNever } from '../../domain/base/assert-never.ts';
 import type { RunData, RunsData } from '../../domain/data.ts';
-import { momentWords } from '../../words/spans.ts';
-import type { MemberName } from '../../domain/base/ids.ts';
-import { takesGlass, type Plan, type PlanStage } from '../../domain/plan/plan.ts';
-import { gapOf } from '../../domain/run/gap.ts';
-import {
-  isAppointed,
-  isEnded,
-  type Run,
-  type RunState,
-  type StepRecord,
-  type StepState,
-} from '../../domain/run/run.ts';
+import { momentWords, describeDuration } from '../../words/spans.ts';
+import { takesGlass } from '../../domain/plan/plan.ts';
+import { isAppointed, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { followUpWords } from '../../words/plans/index.ts';
 import { stageTitle } from '../../words/plans/stages.ts';
 import { toldApart } from '../../words/runs/run.ts';
 import { stepWords } from '../../words/runs/step.ts';
 import { STRATEGY_WORDS } from '../../words/strategies.ts';
 import { backupBlocks, backupsOf } from './backups.ts';
-import { fitting, sentencesOf } from '../budget.ts';
+import { fitting } from '../budget.ts';
+import { sentencesOf } from '../../words/grammar.ts';
 import {
   code,
   fields,
@@ -37,20 +29,10 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { exactTexts, waitsWords } from './plan.ts';
-import {
-  actOf,
-  againCommand,
-  describeDuration,
-  describeSoFar,
-  isoTime,
-  listOf,
-  lowered,
-  shortTime,
-  shortVersion,
-  standsWords,
-  STEP_SIGN,
-} from '../../words/cards.ts';
+import { exactTexts } from './plan.ts';
+import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN } from '../../words/cards/values.ts';
+import { stepsOf, leastOf } from '../../domain/run/progress.ts';
+import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -113,71 +95,9 @@ export function progressBlocks(run: Run, now: number, lines: number = MOST_EXPLA
 /** Lines that an explanation may take on a card. */
 const MOST_EXPLANATION = 5;
 
-/** What is so, before any id. */
-export function headOf(run: Run): string {
-  const act = actOf(run);
-  switch (run.state) {
-    case 'drafted':
-    case 'awaiting-approval':
-      return waitsWords(run.plan, run.approvals.length > 0);
-    case 'approved':
-      return `${act} approved, ${startWords(run)}`;
-    case 'running':
-      return `${act === 'upgrade' ? 'upgrading' : 'recovering'}, ${stageWords(run)}`;
-    case 'paused':
-      return `${act} paused at ${stageWords(run)}`;
-    case 'succeeded':
-      return doneWords(run.plan);
-    case 'accepted':
-      return `${act} ended on a person’s word, not verified`;
-    case 'failed':
-      return `${act} failed, nothing was changed`;
-    case 'rolled-back':
-      return `the ${act} was undone`;
-    case 'aborted':
-      return `${act} stopped by a person`;
-    case 'rejected':
-      return `${act} rejected`;
-    case 'expired':
-      return `nobody approved the ${act} in time`;
-    case 'superseded':
-      return `the ${act} gave way to a newer plan`;
-    case 'stale':
-      return run.explanation?.some((says) => says.code === 'start-missed') === true
-        ? 'not started, Lockstep was off at that time'
-        : 'not started, the cluster changed after the approval';
-    default:
-      return assertNever(run.state);
-  }
-}
-
-function doneWords({ upgrade, givenUp }: Plan): string {
-  if (upgrade !== undefined) return `every member has LXD ${shortVersion(upgrade.version)}`;
-  return givenUp === undefined ? 'in step again' : `in step again, without ${givenUp.member}`;
-}
-
-function startWords({ plan }: Run): string {
-  return plan.startsAt === undefined ? 'about to start' : `starts ${momentWords(plan.startsAt)}`;
-}
-
-/** `step 3 of 5: wait until LXD has taken the patch`; the verification is what comes after the last. */
-function stageWords(run: Run): string {
-  const { stages } = run.plan;
-  const at = stageAt(run);
-  const stage = stages[at];
-  if (stage === undefined) return 'the last step: make sure that all is well';
-  return `step ${at + 1} of ${stages.length}: ${lowered(stageTitle(run.plan, stage))}`;
-}
-
-/** Index of the first stage that is not done; their number where all are. */
-function stageAt(run: Run): number {
-  const open = run.plan.stages.findIndex((stage) => leastOf(stepsOf(run, stage)) !== 'done');
-  return open === -1 ? run.plan.stages.length : open;
-}
-
 function appointmentBlocks(run: Run): readonly Block[] {
   if (!isAppointed(run)) return [];
-  return [text(`${decidedBy(run, '')}. Before it starts the members are looked at again. Nothing runs until then.`)];
+  return [text(RUN_CARD.appointed(decidedBy(run, '')))];
 }
 
 const BAR_CELLS = 10;
@@ -206,19 +126,13 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
     run.approvals.length === 0 ? null : `${decidedBy(run, '')}.`,
     took === null ? null : `It ran ${took}.`,
     gapWords(run),
-    run.state === 'succeeded' && run.plan.instancesStopped === 0 ? 'No instance was touched.' : null,
+    run.state === 'succeeded' && run.plan.instancesStopped === 0 ? RUN_CARD.untouched() : null,
   ].filter((part) => part !== null);
   return parts.length === 0 ? [] : [text(parts.join(' '))];
 }
 
-/** What people noticed of an upgrade. */
-function gapWords(run: Run): string | null {
-  const gap = run.strategy === 'upgrade' && run.state === 'succeeded' ? gapOf(run) : null;
-  return gap === null ? null : `LXD answered nobody for ${describeSoFar(gap)} of that.`;
-}
-
 function runNote(run: Run): Block {
-  return note(`${run.id} · ${run.strategy} · asked for by ${run.requesterDescribedAs}`);
+  return note(RUN_CARD.footnote(run.id, run.strategy, run.requesterDescribedAs));
 }
 
 /** How it stands, in short: its card says the rest. */
@@ -237,9 +151,7 @@ export function runLineMessage(run: Run): Message {
 export function runDetailMessage(run: Run, now: number, prunedAt: number | null = null): Message {
   const title = `${run.id} on ${run.cluster}: ${standsWords(run)}`;
   const outputs = run.steps.flatMap((step) =>
-    step.output === null || step.output.trim() === ''
-      ? []
-      : [code(step.output, `${step.id} on ${step.member}: last lines of its output`)],
+    step.output === null || step.output.trim() === '' ? [] : [code(step.output, RUN_CARD.output(step.id, step.member))],
   );
   const notes = run.steps.flatMap((step) =>
     step.note === null ? [] : [note(`${step.id} on ${step.member}: ${stepWords(step.note)}`)],
@@ -252,7 +164,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     ...abortBlocks(run),
     stepsTable(run),
     fields([
-      ['Asked for by', run.requesterDescribedAs],
+      [RUN_CARD.askedBy(), run.requesterDescribedAs],
       ['Decided', run.approvals.length === 0 ? null : decidedBy(run, '')],
       ['Took', tookOf(run, now)],
       ['Recorded counts', countsOf(run)],
@@ -266,10 +178,10 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
 
 /** What was approved, to the letter. */
 export function runTextMessage(run: Run): Message {
-  const title = `${run.id}: what each step runs, exactly`;
+  const title = RUN_CARD.textsTitle(run.id);
   return message(title, 'neutral', [
     heading(title),
-    text(`Digest ${run.digest}. An approval covers these texts and nothing else.`),
+    text(RUN_CARD.digest(run.digest)),
     ...exactTexts(run.compiled),
     nextCommand(...commandsAfterRun(run)),
   ]);
@@ -277,8 +189,8 @@ export function runTextMessage(run: Run): Message {
 
 export function runsMessage(runs: readonly Run[]): Message {
   if (runs.length === 0)
-    return message('No runs yet', 'neutral', [text('There has been no run yet.'), nextCommand('status')]);
-  const title = runs.length === 1 ? 'One run' : `${runs.length} runs, the newest first`;
+    return message(RUN_CARD.noneTitle(), 'neutral', [text(RUN_CARD.none()), nextCommand('status')]);
+  const title = runsTitle(runs.length);
   return message(title, 'neutral', [
     heading(title),
     table(
@@ -332,7 +244,7 @@ export function toneOfRun(run: Run): Tone {
 }
 
 function givenUpBlocks({ plan }: Run): readonly Block[] {
-  return plan.givenUp === undefined ? [] : [text(strong('Still to do. '), followUpWords(plan.givenUp))];
+  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.stillToDo()), followUpWords(plan.givenUp))];
 }
 
 function toneOfState(state: RunState): Tone {
@@ -379,72 +291,7 @@ function stepsTable(run: Run): Block {
   );
 }
 
-function stepsOf(run: Run, stage: PlanStage): readonly StepRecord[] {
-  const ids = new Set(stage.steps.map((step) => step.id));
-  return run.steps.filter((step) => ids.has(step.id));
-}
-
-const LEAST_FIRST = ['unknown', 'failed', 'started', 'pending', 'done'] as const;
-
-function leastOf(steps: readonly StepRecord[]): StepState {
-  return LEAST_FIRST.find((state) => steps.some((step) => step.state === state)) ?? 'pending';
-}
-
-/** `m1, m2`; where members differ, or something needs a look, `m1 failed, m2 and m3 done`. */
-function whereOf(steps: readonly StepRecord[]): string {
-  const members = [...new Set(steps.map(({ member }) => member))];
-  const stateOf = (member: MemberName): StepState => leastOf(steps.filter((step) => step.member === member));
-  const groups = LEAST_FIRST.map((state) => ({ state, names: members.filter((member) => stateOf(member) === state) }));
-  const [only, ...others] = groups.filter(({ names }) => names.length > 0);
-  if (only === undefined) return '';
-  const isPlain = others.length === 0 && (only.state === 'done' || only.state === 'pending');
-  if (isPlain) return members.join(', ');
-  return [only, ...others].map(({ state, names }) => `${names.join(', ')} ${WHERE_WORDS[state]}`).join('; ');
-}
-
-const WHERE_WORDS: Readonly<Record<StepState, string>> = {
-  unknown: 'unknown',
-  failed: 'failed',
-  started: 'running',
-  pending: 'waiting',
-  done: 'done',
-};
-
 function abortBlocks(run: Run): readonly Block[] {
   if (run.abortRequestedBy === null || isEnded(run.state)) return [];
-  return [text(`${run.abortRequestedBy} asked to stop; it stops after the step that is under way.`)];
-}
-
-/** `Approved by Ben and Cleo`, `Rejected by Ben: not now`; nothing where nobody decided. */
-function decidedBy({ approvals }: Run, before: string): string {
-  const rejected = approvals.find(({ decision }) => decision === 'reject');
-  if (rejected !== undefined) {
-    return `${before}Rejected by ${rejected.describedAs}${rejected.reason === null ? '' : `: ${rejected.reason}`}`;
-  }
-  if (approvals.length === 0) return '';
-  const reasons = approvals.flatMap(({ reason }) => (reason === null ? [] : [reason]));
-  return `${before}Approved by ${listOf(approvals.map(({ describedAs }) => describedAs))}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
-}
-
-function tookOf(run: Run, now: number): string | null {
-  if (run.startedAt === null) return null;
-  return describeDuration((run.endedAt ?? now) - run.startedAt);
-}
-
-/** `402 → 387 on m1, m2, m3.`, once it is proved. */
-function countsOf(run: Run): string | null {
-  if (run.state !== 'succeeded') return null;
-  const before = new Set<number>();
-  const after = new Set(run.plan.baseline.targets.map((target) => target.extensions));
-  for (const { call } of run.plan.stages.flatMap((stage) => stage.steps)) {
-    if (call.kind === 'write-patch') for (const count of call.patch.oldCounts) before.add(count);
-  }
-  if (before.size === 0 || after.size === 0) return null;
-  const members = run.plan.baseline.targets.map(({ member }) => member);
-  const where = run.plan.givenUp === undefined ? nameFew(members) : `in the row of ${run.plan.givenUp.member}`;
-  return `${[...before].join(', ')} → ${[...after].join(', ')} ${where}.`;
-}
-
-function nameFew(members: readonly string[]): string {
-  return members.length <= 6 ? `on ${listOf(members)}` : `on all ${members.length} members`;
+  return [text(RUN_CARD.stopAsked(run.abortRequestedBy))];
 }

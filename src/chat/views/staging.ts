@@ -3,7 +3,8 @@ import type { MemberName } from '../../domain/base/ids.ts';
 import type { Staging } from '../../domain/facts/staging.ts';
 import { heading, message, nextCommand, note, text } from '../build.ts';
 import type { Message } from '../message.ts';
-import { plural } from '../../words/cards.ts';
+import { plural } from '../../words/grammar.ts';
+import { STAGING_CARD } from '../../words/cards/staging.ts';
 
 export interface StagingView {
   readonly cluster: string;
@@ -18,7 +19,7 @@ const MB = 1_000_000;
 export function stagingMessage({ cluster, what, progress }: StagingView): Message {
   const all = [...progress.values()];
   const ready = all.filter(({ kind }) => kind === 'ready').length;
-  const title = `${cluster}: getting ${what} ready, ${ready} of ${all.length} staged`;
+  const title = STAGING_CARD.title(cluster, what, ready, all.length);
   const share = all.reduce((sum, each) => sum + shareOf(each), 0) / Math.max(1, all.length);
   const cells = Math.floor(share * CELLS);
   const loading = all.filter((each) => each.kind === 'under-way');
@@ -28,7 +29,7 @@ export function stagingMessage({ cluster, what, progress }: StagingView): Messag
   return message(title, 'info', [
     heading(title),
     text(`${'▓'.repeat(cells)}${'░'.repeat(CELLS - cells)}${size}`),
-    note('Nothing that runs is changed.'),
+    note(STAGING_CARD.harmless()),
   ]);
 }
 
@@ -39,18 +40,18 @@ function shareOf(staging: Staging): number {
 
 /** What that card says once it is over and the plan stands elsewhere. */
 export function stagedMessage({ cluster, what, progress }: StagingView): Message {
-  const words = `${cluster}: ${what} lies ready on ${plural(progress.size, 'member')}. What it changes is on the next card.`;
+  const words = STAGING_CARD.ready(cluster, what, plural(progress.size, 'member'));
   return message(words, 'neutral', []);
 }
 
 /** After a Lockstep that ended in the middle of it, or could not go on. */
 export function brokenOffMessage(cluster: string): Message {
-  const words = `${cluster}: getting the upgrade ready was broken off. Nothing that runs was changed.`;
+  const words = STAGING_CARD.brokenOff(cluster);
   return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
 }
 
 /** To who asks for the same while it is under way. */
 export function joinedMessage(cluster: string): Message {
-  const words = `An upgrade of ${cluster} is being prepared already; its card shows how far it is.`;
+  const words = STAGING_CARD.already(cluster);
   return message(words, 'neutral', [text(words)]);
 }

@@ -10,13 +10,16 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { History } from '../../domain/watch/history.ts';
 import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
-import { fitting, linesOf, PHONE_WIDTH, shortened } from '../budget.ts';
+import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
+import { shortened, plural, listAll } from '../../words/grammar.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime, describeDuration, isoTime, listOf, plural, shortTime } from '../../words/cards.ts';
-import { headlineOf, standingsOf } from './headline.ts';
+import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
 import { historyBlocks } from './history.ts';
 import { memberRows } from './members.ts';
+import { earlierWords, STATUS_CARD } from '../../words/cards/status.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -75,7 +78,7 @@ export function askingMessage(
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
 ): Message {
   const named = (answered: boolean | null): string =>
-    listOf(members.filter((each) => each.answered === answered).map(({ name }) => name));
+    listAll(members.filter((each) => each.answered === answered).map(({ name }) => name));
   const said = [
     named(true) === '' ? '' : `${named(true)} answered`,
     named(false) === '' ? '' : `${named(false)} did not`,
@@ -86,7 +89,7 @@ export function askingMessage(
 
 /** What such a card says once the answer stands elsewhere. */
 export function askedMessage(cluster: string): Message {
-  return message(`${cluster}: the members were asked; what came of it is the next card.`, 'neutral', []);
+  return message(STATUS_CARD.asked(cluster), 'neutral', []);
 }
 
 /** The finding that the first line tells in its own words: where every member serves, and it is short enough. */
@@ -100,7 +103,7 @@ function headOf(diagnosis: Diagnosis): string {
   if (down !== null) return down;
   const told = findingInHead(diagnosis);
   if (told !== null) return plainTitleOf(told);
-  return toneOf(diagnosis) === 'good' ? 'in step' : 'works, and needs attention';
+  return toneOf(diagnosis) === 'good' ? 'in step' : STATUS_CARD.needsAttention();
 }
 
 export function toneOf(diagnosis: Diagnosis): Tone {
@@ -157,16 +160,14 @@ export function pastMessage({ cluster, ms, entries, history }: PastView): Messag
 /** By when they happened. Who changed revision stands above already. */
 function entryBlocks(cluster: string, entries: readonly TimelineEntry[]): readonly Block[] {
   const listed = orderTimeline(entries).filter(({ entry }) => entry.kind !== 'revision-changed');
-  if (listed.length === 0) return [note('Nothing else was recorded.')];
+  if (listed.length === 0) return [note(STATUS_CARD.nothingElse())];
   const left = listed.length - MOST_ENTRIES;
   return [
     table(
       ['when', 'what'],
       listed.slice(-MOST_ENTRIES).map(({ entry }) => [shortTime(entry.happenedAt), cut(entry.text)]),
     ),
-    ...(left > 0
-      ? [note(`${left} earlier ${left === 1 ? 'entry' : 'entries'} left out: /lxd timeline ${cluster}`)]
-      : []),
+    ...(left > 0 ? [note(earlierWords(left, cluster))] : []),
   ];
 }
 
@@ -205,7 +206,7 @@ function runningInstances({ members }: Diagnosis): string | null {
 }
 
 function sourceOf({ rows }: Diagnosis, at: number): string {
-  if (rows === null) return 'without the cluster’s own records';
+  if (rows === null) return STATUS_CARD.noRecords();
   if (rows.source === 'live') return `live through ${rows.member}`;
-  return `records from ${rows.member}’s disk, ${describeDuration(Math.max(0, at - rows.at))} old`;
+  return STATUS_CARD.recordsFromDisk(rows.member, describeDuration(Math.max(0, at - rows.at)));
 }

@@ -5,7 +5,7 @@ import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { entryWords } from '../../words/runs/run.ts';
 import { entryNumbersWords } from '../../words/entries.ts';
-import { shortened } from '../budget.ts';
+import { shortened, plural } from '../../words/grammar.ts';
 import {
   code,
   heading,
@@ -21,7 +21,9 @@ import {
   withCommands,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration, isoTime, plural, shortTime } from '../../words/cards.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { isoTime, shortTime } from '../../words/cards/values.ts';
+import { TIMELINE_CARD } from '../../words/cards/timeline.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -67,26 +69,24 @@ export function timelineMessage(view: TimelineView): Message {
   const title = `Timeline of ${view.about}: ${plural(view.entries.length, 'entry', 'entries')}`;
   const last = view.entries.at(-1);
   if (last === undefined) {
-    return message(title, 'neutral', [text(`Nothing is recorded for ${view.about} yet.`), nextCommand(view.next)]);
+    return message(title, 'neutral', [text(TIMELINE_CARD.empty(view.about)), nextCommand(view.next)]);
   }
   const ordered = orderTimeline(view.entries);
   const shown = ordered.filter(({ entry }) => !isRoutine(entry));
   return message(title, 'neutral', [
     heading(title),
     ...pictureOf(view),
-    ...(view.omitted > 0 ? [note(`${view.omitted} earlier left out.`)] : []),
+    ...(view.omitted > 0 ? [note(TIMELINE_CARD.omitted(view.omitted))] : []),
     table(['', 'when', 'after', 'who', 'what'], rowsOf(shown)),
     ...durationNote(ordered),
     ...routineNote(view.entries.length - shown.length),
-    note(
-      `Each entry carries the hash of the one before; this list ends at ${last.sequence}, ${last.hash.slice(0, 12)}.`,
-    ),
+    note(TIMELINE_CARD.endsAt(last.sequence, last.hash.slice(0, 12))),
     nextCommand(view.next),
   ]);
 }
 
 function pictureOf({ about, picture = null }: TimelineView): readonly Block[] {
-  return picture === null ? [] : [{ kind: 'image', alt: `What each member of ${about} did over time`, file: picture }];
+  return picture === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file: picture }];
 }
 
 export interface FileView {
@@ -107,25 +107,16 @@ export interface FileView {
 
 export function fileMessage(view: FileView): Message {
   const { about, format, file, bytes, entries, all, range, head, isPicture, next } = view;
-  const title = `Timeline of ${about} as ${format}: ${plural(entries, 'entry', 'entries')}`;
+  const title = TIMELINE_CARD.exported(about, format, plural(entries, 'entry', 'entries'));
   const span = range === null ? [] : [text('From ', time(range.from), ' to ', time(range.to), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
-  const chain =
-    head === null
-      ? []
-      : [
-          note(
-            `The chain ends at entry ${head.sequence}: keep ${head.hash} elsewhere, to check the record with it later.`,
-          ),
-        ];
+  const chain = head === null ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [
     heading(title),
-    ...(isPicture ? [{ kind: 'image', alt: `What each member of ${about} did over time`, file } as const] : []),
+    ...(isPicture ? [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file } as const] : []),
     ...span,
     text(mono(file), `, ${size}.`),
-    ...(entries < all
-      ? [text(`These are the newest ${entries} of ${all}. The console on Lockstep’s own host writes all of them.`)]
-      : []),
+    ...(entries < all ? [text(TIMELINE_CARD.newest(entries, all))] : []),
     ...chain,
     nextCommand(next),
   ]);
@@ -196,8 +187,8 @@ function cut(words: string): string {
 /** When it was really known, and what became of it later. */
 function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): string {
   const marks = [
-    ...(entry.since === undefined ? [] : [`not so yet ${describeDuration(entry.happenedAt - entry.since)} before`]),
-    ...(entry.includes === undefined ? [] : [`${entryNumbersWords(entry.includes)} led to it`]),
+    ...(entry.since === undefined ? [] : [TIMELINE_CARD.notSoYet(describeDuration(entry.happenedAt - entry.since))]),
+    ...(entry.includes === undefined ? [] : [TIMELINE_CARD.ledTo(entryNumbersWords(entry.includes))]),
     ...(lateMs === null ? [] : [`recorded ${describeDuration(lateMs)} later`]),
     ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
     ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
@@ -219,16 +210,14 @@ function durationNote(ordered: readonly OrderedEntry[]): readonly Block[] {
   const whole =
     incidents.size !== 1 || opened === undefined || over === undefined || over < opened
       ? []
-      : [`${[...incidents][0] ?? ''} was mitigated after ${describeDuration(over - opened)}`];
+      : [TIMELINE_CARD.mitigated([...incidents][0] ?? '', describeDuration(over - opened))];
   const said = [...whole, ...took];
   return said.length === 0 ? [] : [note(`${said.join('; ')}.`)];
 }
 
 function routineNote(count: number): readonly Block[] {
   if (count === 0) return [];
-  return [
-    note(`${plural(count, 'entry', 'entries')} of single steps not shown here; exports and /lxd runs have them.`),
-  ];
+  return [note(TIMELINE_CARD.stepsHidden(plural(count, 'entry', 'entries')))];
 }
 
 function wordsOf(entry: TimelineEntry): string {

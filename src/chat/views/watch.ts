@@ -2,7 +2,10 @@
 import type { WatchData } from '../../domain/data.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { describeDuration, isoTime, plural, shortTime } from '../../words/cards.ts';
+import { describeDuration } from '../../words/spans.ts';
+import { isoTime, shortTime } from '../../words/cards/values.ts';
+import { plural } from '../../words/grammar.ts';
+import { STATUS_CARD } from '../../words/cards/status.ts';
 
 export interface WatchedCluster {
   readonly cluster: string;
@@ -54,7 +57,7 @@ export function watchMessage(words: string | null, clusters: readonly WatchedClu
         String(each.flaps),
       ]),
     ),
-    note('A flap is something that one look saw and the next did not: counted, and not announced.'),
+    note(STATUS_CARD.flap()),
     nextCommand(nextOf(clusters)),
   ]);
 }

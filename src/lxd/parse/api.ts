@@ -4,6 +4,7 @@ import { err, ok } from '../../domain/base/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
 import { isRecord, parseJson } from './tables.ts';
+import { UNREAD } from '../../words/unread.ts';
 
 const MOST_EXTENSIONS = 5000;
 const MOST_MEMBERS = 2000;
@@ -22,7 +23,7 @@ export function parseReady(parts: Parts): ReadyAnswer {
 /** What was not answered: curl's exit code says whether the daemon let it wait. */
 function answerOf(parts: Parts, name: string): Parsed<string> {
   if (parts.has(name) || parts.get('http')?.code !== 28) return textOf(parts, name);
-  return err(failedPart(name, 'timed-out', 'the daemon accepted the request and did not answer in time'));
+  return err(failedPart(name, 'timed-out', UNREAD.daemonSilent()));
 }
 
 function metadataOf(text: string): unknown {

@@ -7,6 +7,7 @@ import { decodeText, parseCount } from './bytes.ts';
 import { configOf, nodesOf, raftOf, settingsOf, versionOf } from './nodes.ts';
 import { failedPart, textOf, type Parts } from './part.ts';
 import { parseCsv, parseSqlBoxes, parseSqlJson, type Table } from './tables.ts';
+import { UNREAD } from '../../words/unread.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;
@@ -49,17 +50,17 @@ function diskNodes(parts: Parts): Pick<DatabaseFacts, 'nodes' | 'settings' | 'fa
     failed: [failed],
   });
   const missing = parts.get('disk');
-  if (missing !== undefined) return nothing(failedPart('nodes', 'command-missing', 'no sqlite3 on this member'));
+  if (missing !== undefined) return nothing(failedPart('nodes', 'command-missing', UNREAD.noSqlite()));
   const stat = textOf(parts, 'stat-db.bin');
-  if (!stat.ok) return nothing(failedPart('nodes', stat.error.reason, `no dump on disk: ${stat.error.text}`));
+  if (!stat.ok) return nothing(failedPart('nodes', stat.error.reason, UNREAD.noDump(stat.error.text)));
   const at = dumpTime(parts, 'stat-db.bin');
-  if (at === null) return nothing(failedPart('nodes', 'failed', 'the dump changed while it was copied'));
+  if (at === null) return nothing(failedPart('nodes', 'failed', UNREAD.dumpChanged()));
   const table = diskTable(parts, 'disk-nodes');
   const rows = table === undefined ? null : nodesOf(table);
   if (rows === null || rows.length === 0) {
     const sqlite = textOf(parts, 'sqlite-db.bin');
     return nothing(
-      sqlite.ok ? failedPart('nodes', 'unparsable', 'the dump holds no rows') : { ...sqlite.error, part: 'nodes' },
+      sqlite.ok ? failedPart('nodes', 'unparsable', UNREAD.dumpEmpty()) : { ...sqlite.error, part: 'nodes' },
     );
   }
   const databaseSchema = versionOf(diskTable(parts, 'disk-schema'));
@@ -94,11 +95,7 @@ function localFacts(parts: Parts): Pick<DatabaseFacts, 'raft' | 'clusterAddress'
 /** A daemon that is ready and whose global database is silent has lost its quorum, or is about to say so. */
 function silence(parts: Parts): FailedPart {
   const waited = parts.get('http')?.code === 28;
-  return failedPart(
-    'global',
-    waited ? 'timed-out' : 'failed',
-    'the daemon is ready and its global database does not answer',
-  );
+  return failedPart('global', waited ? 'timed-out' : 'failed', UNREAD.databaseSilent());
 }
 
 /** `at`: when the live query ran, on Lockstep's clock. `ready`: the daemon said that it is. */

@@ -5,6 +5,7 @@ import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
 import { parseMarker, type MarkerLine } from './marker.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
+import { UNREAD } from '../../words/unread.ts';
 
 export interface FileFacts {
   readonly stateFile: string | null;
@@ -32,8 +33,7 @@ function valueOf(lines: readonly string[], name: string): string | null {
 }
 
 function leftoversOf(parts: Parts, lines: readonly string[]): Parsed<Leftovers> {
-  if (lines.includes('unreadable'))
-    return err(failedPart('leftovers', 'failed', 'the database directory cannot be read'));
+  if (lines.includes('unreadable')) return err(failedPart('leftovers', 'failed', UNREAD.directory()));
   const patch = parts.get('patch');
   const there = lines.includes('patch-global') || patch !== undefined;
   return ok({

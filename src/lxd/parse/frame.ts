@@ -5,6 +5,7 @@
 import { err, ok, type Result } from '../../domain/base/result.ts';
 import { clipText, decodeLatin1, decodeText, parseCount } from './bytes.ts';
 import type { Part, Parts } from './part.ts';
+import { UNREAD } from '../../words/unread.ts';
 
 export interface Frame {
   /** The member's clock at the start, ms. Null when its `date` gave no number. */
@@ -53,14 +54,14 @@ function secondsApart(from: string | undefined, to: string | undefined): number 
 
 export function parseFrame(bytes: Uint8Array, nonce: string): Result<Frame, FrameFailure> {
   const start = findStart(bytes, `lockstep-probe 1 ${nonce} `);
-  if (start < 0) return failure('garbled', decodeText(bytes.subarray(0, 2000)) || 'an empty answer');
+  if (start < 0) return failure('garbled', decodeText(bytes.subarray(0, 2000)) || UNREAD.empty());
   let cursor = readLine(bytes, start);
-  if (cursor === null) return failure('truncated', 'the answer ends in its first line');
+  if (cursor === null) return failure('truncated', UNREAD.endsAtOnce());
   const memberMs = nanosToMs(cursor.line.split(' ')[3]);
   const parts = new Map<string, Part>();
   for (;;) {
     cursor = readLine(bytes, cursor.next);
-    if (cursor === null) return failure('truncated', `the answer ends after ${String(parts.size)} parts`);
+    if (cursor === null) return failure('truncated', UNREAD.endsAfter(parts.size));
     const [word, name = '', third, fourth] = cursor.line.split(' ');
     if (word === 'end' && name === nonce) return ok({ memberMs, elapsedMs: secondsApart(third, fourth), parts });
     const code = parseCount(third);
@@ -69,8 +70,8 @@ export function parseFrame(bytes: Uint8Array, nonce: string): Result<Frame, Fram
       return failure('garbled', cursor.line);
     }
     const end = cursor.next + length;
-    if (end >= bytes.length) return failure('truncated', `the answer ends inside part ${name}`);
-    if (bytes[end] !== NEWLINE) return failure('garbled', `part ${name} is longer or shorter than announced`);
+    if (end >= bytes.length) return failure('truncated', UNREAD.endsInside(name));
+    if (bytes[end] !== NEWLINE) return failure('garbled', UNREAD.otherLength(name));
     parts.set(name, { code, bytes: bytes.subarray(cursor.next, end) });
     cursor = { line: '', next: end + 1 };
   }

@@ -1,5 +1,5 @@
 /** The time axis: ticks at round moments of UTC, never more than fit, with the date where a day begins. Pure. */
-import type { TimeRange } from '../subject.ts';
+import type { TimeRange } from '../../domain/timeline/subject.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

@@ -1,5 +1,5 @@
 /** Where things stand in the picture: the scale of time, and the rows from top to bottom. Pure. */
-import type { ReportSubject, TimeRange } from '../subject.ts';
+import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
 
 export const WIDTH = 1280;
 export const RIGHT = 24;

@@ -1,11 +1,12 @@
 /** A member's lane: one bar per state, soft where nobody saw the moment of the change. Pure. */
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import type { Lane, Segment } from '../lanes.ts';
-import { seconds, STATE_LABELS } from '../phrases.ts';
+import type { Lane, Segment } from '../../domain/timeline/lanes.ts';
+import { STATE_LABELS } from '../../words/report/phrases.ts';
 import { round, widthOf, type Frame } from './frame.ts';
 import { hasPattern, hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
+import { shortTime } from '../../words/cards/values.ts';
 
 interface Box {
   readonly y: number;
@@ -52,8 +53,8 @@ function softEdge(before: Segment, segment: Segment, x: Frame['x'], { y, height 
 }
 
 function titleOf({ state, from, earliest, to }: Segment): string {
-  const since = earliest < from ? ` (began after ${seconds(earliest)})` : '';
-  return `${STATE_LABELS[state]} from ${seconds(from)}${since} to ${seconds(to)}`;
+  const since = earliest < from ? ` (began after ${shortTime(earliest)})` : '';
+  return `${STATE_LABELS[state]} from ${shortTime(from)}${since} to ${shortTime(to)}`;
 }
 
 function gradientId(before: MemberState, after: MemberState): string {

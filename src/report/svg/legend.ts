@@ -1,13 +1,14 @@
 /** The legend: what colours, patterns, letters and shapes mean, those that occur. Pure. */
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
-import type { Lane } from '../lanes.ts';
-import { STATE_LABELS } from '../phrases.ts';
+import type { Lane } from '../../domain/timeline/lanes.ts';
+import { STATE_LABELS } from '../../words/report/phrases.ts';
 import { RIGHT, round, WIDTH, widthOf } from './frame.ts';
 import { signsOf } from './marks.ts';
 import { hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
 import { drawn } from './shapes.ts';
+import { PICTURE } from '../../words/report/page.ts';
 
 export interface Legend {
   readonly text: string;
@@ -57,7 +58,7 @@ function softItem(lanes: readonly Lane[]): readonly { words: string; sign: (x: n
       const fill = `url(#lt-g-${before.state}-${state})`;
       const sign = (x: number, y: number): string =>
         `<rect x="${round(x)}" y="${y - 8}" width="22" height="16" fill="${fill}"/>`;
-      return [{ words: 'changed in between', sign }];
+      return [{ words: PICTURE.changedBetween(), sign }];
     }
   }
   return [];

@@ -6,8 +6,10 @@ import { assertNever } from '../../domain/base/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { groupOf, isoTime, textOf } from '../phrases.ts';
+import { groupOf, textOf } from '../../words/report/phrases.ts';
 import { drawn, type Place, type Shape } from './shapes.ts';
+import { isoTime } from '../../words/cards/values.ts';
+import { PICTURE } from '../../words/report/page.ts';
 
 export type Row = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
 
@@ -40,11 +42,11 @@ interface Sign {
   readonly words: string | null;
 }
 
-const BROUGHT_TO_AN_END: Sign = { shape: 'cross', words: 'refused, failed, abort' };
+const BROUGHT_TO_AN_END: Sign = { shape: 'cross', words: PICTURE.ended() };
 const GOOD: Sign = { shape: 'check', words: 'approved, verified' };
 const FLAG: Sign = { shape: 'flag', words: 'incident' };
 const STEP: Sign = { shape: 'tick', words: 'step' };
-const GOES: Sign = { shape: 'play', words: 'run started, resumed' };
+const GOES: Sign = { shape: 'play', words: PICTURE.started() };
 
 const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
   'incident-opened': FLAG,
@@ -56,8 +58,8 @@ const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
   'incident-worsened': FLAG,
   'finding-appeared': { shape: 'up', words: 'finding appeared' },
   'finding-cleared': { shape: 'down', words: 'finding gone' },
-  'watch-said': { shape: 'eye', words: 'the watch spoke' },
-  'not-seen': { shape: 'gap', words: 'nobody looked before' },
+  'watch-said': { shape: 'eye', words: PICTURE.watchSpoke() },
+  'not-seen': { shape: 'gap', words: PICTURE.notSeen() },
   'status-read': { shape: 'dot', words: 'somebody looked' },
   'lockstep-started': { shape: 'power', words: 'Lockstep started' },
   'plan-drafted': { shape: 'ring', words: 'plan drafted' },

@@ -4,9 +4,9 @@
  * as a title.
  */
 import { escapeXml } from '../escape-xml.ts';
-import { lanesOf, lengthOf, outagesOf, type Lane, type Outage } from '../lanes.ts';
-import type { ReportSubject, TimeRange } from '../subject.ts';
-import { lengthWords, rangeWords, titleOf } from '../phrases.ts';
+import { lanesOf, lengthOf, outagesOf, type Lane, type Outage } from '../../domain/timeline/lanes.ts';
+import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
+import { lengthWords, rangeWords, titleOf } from '../../words/report/phrases.ts';
 import { ticksOf } from './axis.ts';
 import { cutTo, frameOf, picturedRange, RIGHT, round, shownRange, TOP, WIDTH, widthOf, type Frame } from './frame.ts';
 import { gradientDefinitions, laneBars } from './lane-bars.ts';
@@ -14,6 +14,7 @@ import { legend } from './legend.ts';
 import { bareMarks, markOf, rowOf, type Row } from './marks.ts';
 import { styleSheet, type Theme } from './palette.ts';
 import { milestoneLabels, runBars } from './runs-row.ts';
+import { PICTURE } from '../../words/report/page.ts';
 
 /** More members than this make no picture that anybody reads. */
 const MOST_LANES = 64;
@@ -52,11 +53,11 @@ export function reportSvg(subject: ReportSubject, theme: Theme = 'auto', detail:
   const key = legend({ lanes, entries: subject.entries, y: rows.bottom + 58 });
   const height = key.bottom + 14;
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
-  const more = `${earlierWords(subject, pictured)}${left > 0 ? ` ${left} more members are not drawn.` : ''}`;
+  const more = `${earlierWords(subject, pictured)}${left > 0 ? PICTURE.notDrawn(left) : ''}`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
     `<title id="lt-title">${escapeXml(titleOf(subject))}</title>`,
-    `<desc id="lt-desc">${escapeXml(`${rangeWords(subject)} What each member did over time.${more}`)}</desc>`,
+    `<desc id="lt-desc">${escapeXml(PICTURE.description(rangeWords(subject), more))}</desc>`,
     `<style>${styleSheet(theme)}</style>`,
     `<defs>${gradientDefinitions(lanes)}</defs>`,
     `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
@@ -74,7 +75,7 @@ export function reportSvg(subject: ReportSubject, theme: Theme = 'auto', detail:
 function earlierWords({ entries }: ReportSubject, { from }: TimeRange): string {
   const count = entries.filter(({ entry }) => entry.happenedAt < from).length;
   if (count === 0) return '';
-  return ` ${count === 1 ? 'One entry is' : `${count} entries are`} older than this and at the left edge.`;
+  return PICTURE.older(count);
 }
 
 function nameOf({ cluster, member }: Lane, subject: ReportSubject): string {
@@ -157,7 +158,7 @@ function outageRow(outages: readonly Outage[], frame: Frame, y: number): string 
     .map((outage) => {
       const { from, until, earliest, to, whole } = outage;
       const took = lengthWords(lengthOf([outage]));
-      const title = `<title>${whole ? 'No member serves' : 'Some members do not serve'}: ${took}</title>`;
+      const title = `<title>${whole ? PICTURE.noneServes() : PICTURE.someServeNot()}: ${took}</title>`;
       const look = whole ? `y="${y}" height="18" rx="2" class="lt-whole"` : `y="${y + 6}" height="6" class="lt-bad"`;
       const perhaps = [span(frame, earliest, from), span(frame, until, to)]
         .filter(({ width }) => width >= 0.5)
@@ -179,7 +180,7 @@ function span({ x }: Frame, from: number, to: number): Span {
 }
 
 function outageWords(took: string, { x, width }: Span, y: number): string {
-  const words = [`no member serves, ${took}`, took].find((text) => widthOf(text, 11) + 8 < width);
+  const words = [PICTURE.noneServesFor(took), took].find((text) => widthOf(text, 11) + 8 < width);
   if (words === undefined) return '';
   return `<text x="${round(x + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${words}</text>`;
 }

@@ -1,8 +1,8 @@
 /** Runs as bars with their end in words, and the words beside an incident's flags. Pure. */
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
-import type { ReportSubject } from '../subject.ts';
-import { runWords } from '../phrases.ts';
+import type { ReportSubject } from '../../domain/timeline/subject.ts';
+import { runWords } from '../../words/report/phrases.ts';
 import { round, widthOf, WIDTH, type Frame } from './frame.ts';
 import { shapeOf } from './marks.ts';
 

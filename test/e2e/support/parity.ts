@@ -2,7 +2,7 @@
 import { assertNever } from '../../../src/domain/base/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { visibleLine } from '../../../src/chat/visible.ts';
-import { shortTime } from '../../../src/words/cards.ts';
+import { shortTime } from '../../../src/words/cards/values.ts';
 import type { Data } from '../../../src/domain/data.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { dataOf, finalOf, type Recorded } from './recorded.ts';

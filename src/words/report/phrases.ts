@@ -2,17 +2,18 @@
  * Words that all formats share: times, what kind of thing an entry is, when it was really known and what became of it, how a run
  * ended, what an incident took. Pure; escapes nothing: each format escapes in its own way.
  */
-import { assertNever } from '../domain/base/assert-never.ts';
-import { describeDuration } from '../words/spans.ts';
-import type { Incident, Moment } from '../domain/incident/incident.ts';
-import type { Run } from '../domain/run/run.ts';
-import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import type { MemberState, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
-import { visibleLine } from '../domain/base/visible.ts';
-import { stepWords as noteWords } from '../words/runs/step.ts';
-import { entryNumbersWords } from '../words/entries.ts';
-import type { Length } from './lanes.ts';
-import type { ReportSubject, TimeRange } from './subject.ts';
+import { assertNever } from '../../domain/base/assert-never.ts';
+import { describeDuration } from '../spans.ts';
+import type { Incident, Moment } from '../../domain/incident/incident.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import type { MemberState, TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
+import { visibleLine } from '../../domain/base/visible.ts';
+import { stepWords as noteWords } from '../runs/step.ts';
+import { entryNumbersWords } from '../entries.ts';
+import type { Length } from '../../domain/timeline/lanes.ts';
+import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
+import { isoTime, shortTime } from '../cards/values.ts';
 
 export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
   serving: 'serving',
@@ -72,15 +73,6 @@ export function groupOf(kind: TimelineKind): KindGroup {
   return groups[kind] ?? 'other';
 }
 
-export function isoTime(at: number): string {
-  return new Date(at).toISOString();
-}
-
-/** `2026-03-02 01:15:09Z` */
-export function seconds(at: number): string {
-  return `${isoTime(at).slice(0, 19).replace('T', ' ')}Z`;
-}
-
 /** Whether all of it is of one day of UTC. */
 export function isOneDay(range: TimeRange | null): boolean {
   return range !== null && isSameDay(range.from, range.to);
@@ -108,7 +100,7 @@ export function titleOf({ kind, name, incident, cluster }: ReportSubject): strin
 export function rangeWords({ entries, range }: ReportSubject): string {
   if (range === null) return 'No entries.';
   const count = entries.length === 1 ? 'One entry' : `${entries.length} entries`;
-  return `${count} from ${seconds(range.from)} to ${seconds(range.to)} (${describeDuration(range.to - range.from)}).`;
+  return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${describeDuration(range.to - range.from)}).`;
 }
 
 /** `not so yet at 01:15:30Z`, `recorded 5 min later`. */
@@ -123,33 +115,12 @@ export function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly 
 }
 
 function momentBefore(at: number, later: number): string {
-  return isSameDay(at, later) ? seconds(at).slice(11) : seconds(at);
+  return isSameDay(at, later) ? shortTime(at).slice(11) : shortTime(at);
 }
 
 /** What an entry says, as one line that can be shown. Every format shows exactly this. */
 export function textOf({ text }: Pick<TimelineEntry, 'text'>): string {
   return visibleLine(text);
-}
-
-export function commandsRun({ steps, compiled }: Run): readonly CommandRun[] {
-  const texts = new Map(compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
-  const groups = new Map<string, { id: string; text: string; steps: Run['steps'][number][] }>();
-  for (const step of steps) {
-    if (step.state === 'pending') continue;
-    const text = texts.get(`${step.id}@${step.member}`) ?? '';
-    const key = `${step.id}\n${text}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, { id: step.id, text, steps: [step] });
-    else group.steps.push(step);
-  }
-  return [...groups.values()];
-}
-
-/** One text, and each member that it was sent to. */
-export interface CommandRun {
-  readonly id: string;
-  readonly text: string;
-  readonly steps: Run['steps'];
 }
 
 /** `done in 4 s, exit 0: backup of 12 MB`. */
@@ -166,7 +137,7 @@ export function runWords(run: Run): string {
   const took = startedAt === null || endedAt === null ? '' : ` after ${describeDuration(endedAt - startedAt)}`;
   const decided = approvals.map(
     ({ decision, describedAs, at }) =>
-      `${decision === 'approve' ? 'approved' : 'rejected'} by ${visibleLine(describedAs)} at ${seconds(at)}`,
+      `${decision === 'approve' ? 'approved' : 'rejected'} by ${visibleLine(describedAs)} at ${shortTime(at)}`,
   );
   return [`${state}${took}`, `requested by ${visibleLine(requesterDescribedAs)}`, ...decided].join(', ');
 }
@@ -176,9 +147,9 @@ export function milestonesOf(incident: Incident): readonly (readonly [label: str
   const since = (moment: Moment | null): string =>
     moment === null
       ? 'not yet'
-      : `${seconds(moment.at)} by ${visibleLine(moment.by)}, ${describeDuration(moment.at - incident.opened.at)} after it was opened`;
+      : `${shortTime(moment.at)} by ${visibleLine(moment.by)}, ${describeDuration(moment.at - incident.opened.at)} after it was opened`;
   return [
-    ['Opened', `${seconds(incident.opened.at)} by ${visibleLine(incident.opened.by)}`],
+    ['Opened', `${shortTime(incident.opened.at)} by ${visibleLine(incident.opened.by)}`],
     ['Acknowledged', since(incident.acknowledged)],
     ['Mitigated', since(incident.mitigated)],
     ['Resolved', since(incident.resolved)],

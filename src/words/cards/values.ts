@@ -2,14 +2,12 @@
  * How values read: times, durations, lists, daemon phases, run and step states, strategies. One place, so that every card says
  * the same thing in the same words. Pure.
  */
-import type { DaemonWord } from '../domain/data.ts';
-import { describeDuration, momentWords } from './spans.ts';
-import type { Severity } from '../domain/finding/finding.ts';
-import { releaseOf } from '../domain/facts/release.ts';
-import type { Strategy } from '../domain/plan/plan.ts';
-import { isAppointed, type Run, type RunState, type StepState } from '../domain/run/run.ts';
-
-export { describeDuration } from './spans.ts';
+import type { DaemonWord } from '../../domain/data.ts';
+import { describeDuration, momentWords } from '../spans.ts';
+import type { Severity } from '../../domain/finding/finding.ts';
+import { releaseOf } from '../../domain/facts/release.ts';
+import type { Strategy } from '../../domain/plan/plan.ts';
+import { isAppointed, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 
 /** A span that goes on: nobody needs its milliseconds. */
 export function describeSoFar(ms: number): string {
@@ -30,21 +28,6 @@ export function shortTime(at: number): string {
 export function clockTime(at: number, now: number): string {
   const [day, hour] = [isoTime(at).slice(0, 10), isoTime(at).slice(11, 16)];
   return day === isoTime(now).slice(0, 10) ? `${hour}Z` : `${day.slice(5)} ${hour}Z`;
-}
-
-/** `m1`, `m1 and m2`, `m1, m2 and m3`. */
-export function listOf(names: readonly string[]): string {
-  if (names.length <= 1) return names[0] ?? '';
-  return `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
-}
-
-/** As it stands within a sentence; what begins with a name keeps its letters. */
-export function lowered(title: string): string {
-  return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
-}
-
-export function plural(count: number, one: string, many: string = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 /** A value for a table cell: unknown is a question mark, never a guess. */

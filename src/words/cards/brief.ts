@@ -5,9 +5,9 @@
 import type { MemberName } from '../../domain/base/ids.ts';
 import type { Session } from '../../domain/facts/staging.ts';
 import type { PatchParams, Plan, PlanStep, StepCall, StepKind, UpgradeFacts } from '../../domain/plan/plan.ts';
-import { planWords } from '../../words/plans/index.ts';
-import { shortened } from '../budget.ts';
-import { describeSoFar, plural, shortVersion } from '../../words/cards.ts';
+import { planWords } from '../plans/index.ts';
+import { shortened, plural } from '../grammar.ts';
+import { describeSoFar, shortVersion } from './values.ts';
 
 /** What is no part of the plan: it may be otherwise by the time that it runs. */
 export interface UpgradeAside {

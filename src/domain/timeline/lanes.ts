@@ -3,7 +3,7 @@
  * A look sees a state, not the moment at which it began: that lies between the last look that saw something else (`since`) and
  * this one, and both ends stay in the value.
  */
-import { toldState, type MemberState, type TimelineEntry } from '../domain/timeline/timeline.ts';
+import { toldState, type MemberState, type TimelineEntry } from './timeline.ts';
 import type { ReportSubject, TimeRange } from './subject.ts';
 
 export interface Segment {

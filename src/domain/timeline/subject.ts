@@ -3,10 +3,10 @@
  * incident they belong to, the members, and what members did before the first of them. Holds no format: whatever two formats
  * could say differently is decided here or in `lanes.ts`.
  */
-import type { Incident } from '../domain/incident/incident.ts';
-import type { Run } from '../domain/run/run.ts';
-import { orderTimeline, type OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { toldState, type TimelineEntry } from '../domain/timeline/timeline.ts';
+import type { Incident } from '../incident/incident.ts';
+import type { Run } from '../run/run.ts';
+import { orderTimeline, type OrderedEntry } from './timeline-order.ts';
+import { toldState, type TimelineEntry } from './timeline.ts';
 
 export type SubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
 

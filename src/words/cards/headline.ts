@@ -1,7 +1,7 @@
 /** How the members of a cluster stand, in the words of a lock screen. Pure. */
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
-import { listOf } from '../../words/cards.ts';
+import { listAll } from '../grammar.ts';
 
 export interface Standing {
   readonly member: string;
@@ -35,7 +35,7 @@ function isWaiting({ state }: Standing): boolean {
 function some(named: readonly Standing[], all: readonly Standing[]): string {
   if (named.length === all.length) return all.length === 1 ? 'its only member' : `all ${all.length} members`;
   return named.length <= MOST_NAMES
-    ? listOf(named.map(({ member }) => member))
+    ? listAll(named.map(({ member }) => member))
     : `${named.length} of ${all.length} members`;
 }
 

@@ -2,13 +2,14 @@
  * What a report says besides its entries, as values: summary, impact, detection, what helped, what is left to do. Pure. Markdown and
  * HTML show the same sentences; all of them are plain text that the format has still to escape.
  */
-import { describeDuration } from '../words/spans.ts';
-import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { visibleLine } from '../domain/base/visible.ts';
-import { followUpWords, planWords } from '../words/plans/index.ts';
-import { lanesOf, lengthOf, outagesOf, outOf } from './lanes.ts';
-import type { ReportSubject } from './subject.ts';
-import { isOneDay, lengthWords, milestonesOf, rangeWords, runWords, seconds, textOf } from './phrases.ts';
+import { describeDuration } from '../spans.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import { visibleLine } from '../../domain/base/visible.ts';
+import { followUpWords, planWords } from '../plans/index.ts';
+import { lanesOf, lengthOf, outagesOf, outOf } from '../../domain/timeline/lanes.ts';
+import type { ReportSubject } from '../../domain/timeline/subject.ts';
+import { isOneDay, lengthWords, milestonesOf, rangeWords, runWords, textOf } from './phrases.ts';
+import { shortTime } from '../cards/values.ts';
 
 export type Pair = readonly [label: string, value: string];
 
@@ -65,7 +66,7 @@ export function impactOf(subject: ReportSubject): Impact {
 
 /** Without the date where all of it is of one day. */
 function momentOf(at: number, { range }: ReportSubject): string {
-  return isOneDay(range) ? seconds(at).slice(11) : seconds(at);
+  return isOneDay(range) ? shortTime(at).slice(11) : shortTime(at);
 }
 
 export function detectionOf({ entries, incident }: ReportSubject): readonly string[] {
@@ -73,14 +74,14 @@ export function detectionOf({ entries, incident }: ReportSubject): readonly stri
   const first = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.finding !== 'in-step');
   if (first === undefined) return [...opened, 'No finding is on record.'];
   const { entry } = first;
-  const between = entry.since === undefined ? '' : `, not before ${seconds(entry.since)}`;
+  const between = entry.since === undefined ? '' : `, not before ${shortTime(entry.since)}`;
   const late =
     incident === null || incident.opened.at < entry.happenedAt
       ? ''
       : ` (the incident was opened ${describeDuration(incident.opened.at - entry.happenedAt)} later)`;
   return [
     ...opened,
-    `First finding, at ${seconds(entry.happenedAt)}${between} (entry ${entry.sequence}): ${textOf(entry)}${late}`,
+    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${textOf(entry)}${late}`,
   ];
 }
 
@@ -92,7 +93,7 @@ export function helpedBy({ runs, entries }: ReportSubject): readonly string[] {
   return [
     ...good.map(
       (run) =>
-        `Run ${run.id} (${run.strategy}) ended verified${run.endedAt === null ? '' : ` at ${seconds(run.endedAt)}`}.`,
+        `Run ${run.id} (${run.strategy}) ended verified${run.endedAt === null ? '' : ` at ${shortTime(run.endedAt)}`}.`,
     ),
     ...(cleared.length === 0 ? [] : [clearedWords(cleared)]),
   ];
@@ -100,7 +101,7 @@ export function helpedBy({ runs, entries }: ReportSubject): readonly string[] {
 
 function clearedWords(cleared: readonly OrderedEntry[]): string {
   const last = cleared.at(-1)?.entry;
-  const when = last === undefined ? '' : `, the last at ${seconds(last.happenedAt)} (entry ${last.sequence})`;
+  const when = last === undefined ? '' : `, the last at ${shortTime(last.happenedAt)} (entry ${last.sequence})`;
   return `${cleared.length === 1 ? 'One finding was' : `${cleared.length} findings were`} seen to be gone${when}.`;
 }
 

@@ -1,0 +1,23 @@
+/** What a run sent to its members, each text once. */
+import type { Run } from '../domain/run/run.ts';
+
+export function commandsRun({ steps, compiled }: Run): readonly CommandRun[] {
+  const texts = new Map(compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
+  const groups = new Map<string, { id: string; text: string; steps: Run['steps'][number][] }>();
+  for (const step of steps) {
+    if (step.state === 'pending') continue;
+    const text = texts.get(`${step.id}@${step.member}`) ?? '';
+    const key = `${step.id}\n${text}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, { id: step.id, text, steps: [step] });
+    else group.steps.push(step);
+  }
+  return [...groups.values()];
+}
+
+/** One text, and each member that it was sent to. */
+export interface CommandRun {
+  readonly id: string;
+  readonly text: string;
+  readonly steps: Run['steps'];
+}

@@ -1,0 +1,47 @@
+/** How a cluster stands and stood: status, explanation, watch, and the page of the app. */
+import { availabilityOf, type History } from '../../domain/watch/history.ts';
+import { describeDuration } from '../spans.ts';
+import { plural } from '../grammar.ts';
+
+export function availabilityWords(history: History): string {
+  const { inStepMs, outMs, unknownMs } = history;
+  const share = availabilityOf(history);
+  const unknown = unknownMs === 0 ? '' : ` Not seen, so not known: ${describeDuration(unknownMs)}.`;
+  if (share === null) return 'Nothing was seen of it, so nothing is known.';
+  const out = outMs === 0 ? '' : `; out of step ${describeDuration(outMs)}`;
+  return `In step ${percent(share)} of the ${describeDuration(inStepMs + outMs)} that were seen${out}.${unknown}`;
+}
+
+/** Rounded down: 100 % means that nothing was missing. */
+function percent(share: number): string {
+  return `${(Math.floor(share * 10_000) / 100).toString()} %`;
+}
+
+export function earlierWords(entries: number, cluster: string): string {
+  return `${plural(entries, 'earlier entry', 'earlier entries')} left out: /lxd timeline ${cluster}`;
+}
+
+export const STATUS_CARD = {
+  asked: (cluster: string) => `${cluster}: the members were asked; what came of it is the next card.`,
+  needsAttention: () => 'works, and needs attention',
+  nothingElse: () => 'Nothing else was recorded.',
+  noRecords: () => 'without the cluster’s own records',
+  recordsFromDisk: (member: string, age: string) => `records from ${member}’s disk, ${age} old`,
+  outFrom: () => 'out of step from',
+  noRevisions: () => 'No member was seen to change its revision.',
+  otherStates: () => 'in other states',
+  flap: () => 'A flap is something that one look saw and the next did not: counted, and not announced.',
+} as const;
+
+export const EXPLANATION_CARD = {
+  nothing: () => 'nothing to explain',
+  whatToDo: () => 'What to do: ',
+  missingExtensions: (count: number) => `API extensions that the lower LXD does not have (${count})`,
+} as const;
+
+export const HOME_PAGE = {
+  noIncident: () => 'no open incident',
+  nothingToApprove: () => 'nothing to approve',
+  waits: () => 'Waits for approval',
+  notLookedAt: () => ': not looked at yet',
+} as const;
