@@ -2,11 +2,7 @@
  * Rehearsals in a process of their own, one after the other, so that nothing else on this machine's loop makes the members late.
  * Writes down every text that reaches a member, gives the cluster's state when asked, and ends with whoever started it.
  */
-import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
-import { stageText } from '../../src/lxd/staging.ts';
-import { layoutOf } from '../../src/rehearsal/host/layout.ts';
-import { startText } from '../../src/rehearsal/host/run-text.ts';
 import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import type { ClusterState } from '../../src/rehearsal/model/types.ts';
 
@@ -20,8 +16,6 @@ export type HostOrder =
       readonly file: string;
       /** A member on which refreshes are not held. */
       readonly unheld: string | null;
-      /** What the channel offers is staged on every member. */
-      readonly staged: boolean;
     }
   | { readonly kind: 'state' }
   | { readonly kind: 'close' };
@@ -45,7 +39,7 @@ async function obey(order: HostOrder): Promise<ClusterState> {
 
 type Opening = Extract<HostOrder, { kind: 'open' }>;
 
-async function open({ scenario, dir, seed, file, unheld, staged }: Opening): Promise<Rehearsal> {
+async function open({ scenario, dir, seed, file, unheld }: Opening): Promise<Rehearsal> {
   const opened = await runRehearsal({
     scenario,
     dir,
@@ -54,19 +48,9 @@ async function open({ scenario, dir, seed, file, unheld, staged }: Opening): Pro
     idleMs: 0,
     onText: (member, text) => appendFileSync(file, `${JSON.stringify({ at: Date.now(), member, text })}\n`),
   });
-  const { members, channelHead } = opened.world.state;
+  const { members } = opened.world.state;
   for (const member of members) if (member.name === unheld) member.held = false;
-  if (staged && channelHead !== null) await Promise.all(members.map(({ name }) => stageOn(dir, name, channelHead)));
   return opened;
-}
-
-async function stageOn(dir: string, member: string, revision: string): Promise<void> {
-  const child = startText(layoutOf(dir), member, stageText({ revision }));
-  child.stdin?.end();
-  child.stdout?.resume();
-  child.stderr?.resume();
-  const [code] = (await once(child, 'close')) as [number | null];
-  if (code !== 0) throw new Error(`staging on ${member} ended with ${String(code)}`);
 }
 
 function tell(answer: HostAnswer): void {

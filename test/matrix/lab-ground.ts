@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { impactOf, type Lives, livesOf } from '../lab/support/cluster.ts';
-import { type Lab, startLab } from '../lab/lab.ts';
+import { type Lab, startLab, fetchPair } from '../lab/lab.ts';
 import { DATABASE, REVISIONS } from '../lab/machines.ts';
 import { isScenarioName } from '../lab/scenarios.ts';
 import { healing, rows, serving } from '../lab/state.ts';
@@ -13,6 +13,7 @@ import { reportOfError, type Done } from './report.ts';
 import { runCase, type CaseReport } from './run-case.ts';
 
 const BUILDS: ReadonlyMap<string, { readonly extensions: number }> = new Map(Object.entries(REVISIONS));
+const UPGRADE_DUE = 'upgrade-due';
 const COMMON = '/var/snap/lxd/common';
 /** Run by the login shell of a member before each command: writes down the text on standard input, and leaves it for the command. */
 const GREETING = `#!/bin/sh
@@ -21,6 +22,7 @@ printf '%s %s\\n' "$(date +%s%3N)" "$(base64 -w 0 /tmp/input.$PPID)" >> /lab/sta
 `;
 
 export async function playOnLab(cases: readonly MatrixCase[], done: Done): Promise<void> {
+  if (cases.some(({ situation }) => situation.scenario === UPGRADE_DUE)) await fetchPair();
   const lab = await startLab();
   try {
     for (const one of cases) {
@@ -42,9 +44,20 @@ async function playOne(one: MatrixCase, lab: Lab): Promise<CaseReport> {
   }
 }
 
-async function openLab(lab: Lab, scenario: string, home: string): Promise<Ground> {
+/** Resolves with the two revisions that it is about. */
+async function reach(lab: Lab, scenario: string): Promise<Sight['revisions']> {
+  if (scenario === UPGRADE_DUE) {
+    await lab.scenario('healthy');
+    await Promise.all(lab.members.map(({ name }) => lab.offer(name, '503')));
+    return { higher: '503', lower: '502' };
+  }
   if (!isScenarioName(scenario)) throw new Error(`the lab has no scenario ${scenario}`);
   await lab.scenario(scenario);
+  return { higher: '502', lower: '501' };
+}
+
+async function openLab(lab: Lab, scenario: string, home: string): Promise<Ground> {
+  const revisions = await reach(lab, scenario);
   await Promise.all(
     lab.members.map(({ name }) =>
       lab.exec(
@@ -68,7 +81,7 @@ async function openLab(lab: Lab, scenario: string, home: string): Promise<Ground
     lower: '5.0.1',
     heard: async () => [...lab.members.flatMap(({ name }) => heardOn(lab, name)), ...marks].sort((a, b) => a.at - b.at),
     mark: (text) => void marks.push({ at: Date.now(), member: '*', text }),
-    see: () => see(lab, before, held),
+    see: async () => ({ ...(await see(lab, before, held)), revisions }),
     async begin() {
       before = await livesOf(lab);
       await lab.clearImpact();
@@ -87,7 +100,7 @@ function heardOn(lab: Lab, member: string): readonly Heard[] {
   });
 }
 
-async function see(lab: Lab, before: readonly Lives[], held: readonly string[]): Promise<Sight> {
+async function see(lab: Lab, before: readonly Lives[], held: readonly string[]): Promise<Omit<Sight, 'revisions'>> {
   const members = await membersOf(lab);
   const now = await livesOf(lab);
   const asked = members.find(({ serves }) => serves);
@@ -108,7 +121,6 @@ async function see(lab: Lab, before: readonly Lives[], held: readonly string[]):
         : [`the hold on ${member.name} is ${String(member.held)}`],
     ),
     healing: asked === undefined ? null : await healing(lab, asked.name),
-    revisions: { higher: '502', lower: '501' },
   };
 }
 
@@ -118,8 +130,8 @@ async function membersOf(lab: Lab): Promise<readonly MemberSight[]> {
 
 async function memberOf(lab: Lab, name: string): Promise<MemberSight> {
   const patch = `${DATABASE}/patch.global.sql`;
-  const places = `${patch} ${DATABASE}/.lockstep* ${COMMON}/lockstep/hold ${COMMON}/lockstep/terminated ${COMMON}/lockstep/marker`;
-  const text = `cat /lab/state/held; cat /lab/state/revision; pgrep -c -f '^/snap/lxd/current/bin/lx[d] '; ls -d ${places} 2>/dev/null`;
+  const places = `${patch} ${DATABASE}/.lockstep* ${COMMON}/lockstep/hold ${COMMON}/lockstep/terminated ${COMMON}/lockstep/marker /var/lib/lockstep/upgrade/prepared`;
+  const text = `cat /lab/state/held; cat /lab/state/revision; pgrep -c -f '^/snap/lxd/current/bin/lx[d] '; ls -d ${places} 2>/dev/null; snap get system store.access >/dev/null 2>&1 && echo 'a closed store'`;
   const { stdout } = await lab.sh(name, text);
   const [held = '', revision = '', processes = '', ...left] = stdout.trim().split('\n');
   return {

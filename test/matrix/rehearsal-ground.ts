@@ -53,8 +53,7 @@ export async function openRehearsal({ host, situation, home, seed }: RehearsalOp
   const file = join(home, 'heard');
   writeFileSync(file, '');
   const { scenario, unheld = null } = situation;
-  const staged = situation.strategy === 'upgrade';
-  let before = snapshot(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld, staged }));
+  let before = snapshot(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld }));
   return {
     cluster: 'rehearsal',
     home,

@@ -43,7 +43,11 @@ export async function runCase(one: MatrixCase, ground: Ground): Promise<CaseRepo
   const { situation } = one;
   const undone = situation.undoes === undefined ? '' : await runBefore(ground, situation.undoes);
   await ground.begin();
-  const run = await draft(ground, situation.line.replace('LOWER', ground.lower).replace('OF', undone));
+  const run = await draft(
+    ground,
+    situation.command ?? 'recover',
+    situation.line.replace('LOWER', ground.lower).replace('OF', undone),
+  );
   const stage: Stage = { ground, run, kills: 0 };
   const unmet = await killAll(stage, one);
   const { found, pauses, pressed, untruths } = await comeToRest(stage, one);
@@ -81,7 +85,7 @@ function wrongEnd(
 
 /** The run that this one is to undo. */
 async function runBefore(ground: Ground, line: string): Promise<RunId> {
-  const run = await draft(ground, line);
+  const run = await draft(ground, 'recover', line);
   await say(ground, 'bob', `approve ${run}`);
   const { state, explanation } = await readRun(ground, run);
   if (state !== 'succeeded') throw new Error(`the run before ended ${state}: ${whyOf({ explanation })}`);
@@ -89,13 +93,13 @@ async function runBefore(ground: Ground, line: string): Promise<RunId> {
 }
 
 /** On a busy machine members may be late for several looks; the refusal says to wait some seconds and look again. Nothing has begun yet. */
-async function draft(ground: Ground, line: string, tries = 8): Promise<RunId> {
-  const drafted = await say(ground, 'alice', `recover ${ground.cluster} ${line}`);
+async function draft(ground: Ground, command: string, line: string, tries = 8): Promise<RunId> {
+  const drafted = await say(ground, 'alice', `${command} ${ground.cluster} ${line}`);
   const plan = linesOf(drafted).find((line_) => line_.data?.kind === 'plan')?.data;
   if (plan?.kind === 'plan' && plan.run !== null) return requireRunId(plan.run);
   if (tries > 1) {
     await setTimeout(3_000);
-    return draft(ground, line, tries - 1);
+    return draft(ground, command, line, tries - 1);
   }
   throw new Error(`no plan for ${line}: ${drafted.stdout}${drafted.stderr}`);
 }

@@ -4,9 +4,11 @@ import type { Strategy } from '../../src/domain/plan/plan.ts';
 export interface Situation {
   readonly name: string;
   readonly strategy: Strategy;
-  /** Of the rehearsal and of the lab: both have it under this name. */
+  /** Of the rehearsal and of the lab, which makes `upgrade-due` of its real pair. */
   readonly scenario: string;
-  /** What stands behind `recover CLUSTER`. `LOWER` is the version that the members were put on, or keep. */
+  /** Where it is not `recover`. */
+  readonly command?: 'upgrade';
+  /** What stands behind the command and its cluster. `LOWER` is the version that the members were put on, or keep. */
   readonly line: string;
   /** The run before, which this one undoes: `OF` in the line is its id. */
   readonly undoes?: string;
@@ -95,7 +97,8 @@ export const SITUATIONS: readonly Situation[] = [
     name: 'upgrade',
     strategy: 'upgrade',
     scenario: 'upgrade-due',
-    line: '--strategy upgrade',
+    command: 'upgrade',
+    line: '',
     end: 'higher',
     spanMs: 40_000,
   },
