@@ -85,7 +85,7 @@ export function createStager({ connect, timers }: StagerParts): Stager {
     await over(async (transport) => {
       while ((await timers.sleep(LOOK_MS, isOver)) === 'elapsed') {
         const underWay = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
-        const answers = await Promise.all(underWay.map((member) => look(transport, targetOf(cluster, member))));
+        const answers = await Promise.all(underWay.map((member) => look(transport, sshTargetOf(cluster, member))));
         for (const [index, { name }] of underWay.entries()) {
           const seen = answers[index] ?? null;
           if (seen !== null && state.get(name)?.kind === 'under-way') state.set(name, seen);
@@ -100,7 +100,7 @@ export function createStager({ connect, timers }: StagerParts): Stager {
     return over((transport) =>
       Promise.all(
         cluster.members.map(async (member): Promise<Answered> => {
-          const outcome = await transport.exec(targetOf(cluster, member), request);
+          const outcome = await transport.exec(sshTargetOf(cluster, member), request);
           const said = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
           return { member: member.name, said };
         }),
@@ -119,7 +119,7 @@ export function createStager({ connect, timers }: StagerParts): Stager {
         const all = cluster.members.map(async (member) => {
           const revision = revisions.get(member.name);
           if (revision === undefined) return;
-          state.set(member.name, await stageOn(transport, targetOf(cluster, member), revision));
+          state.set(member.name, await stageOn(transport, sshTargetOf(cluster, member), revision));
           onProgress(state);
         });
         await Promise.all(all);
@@ -154,7 +154,7 @@ interface Answered {
   readonly said: StepResult | null;
 }
 
-function targetOf(cluster: ClusterConfig, member: Member): Target {
+function sshTargetOf(cluster: ClusterConfig, member: Member): Target {
   return { cluster: cluster.name, member, ssh: cluster.ssh };
 }
 

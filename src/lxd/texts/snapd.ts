@@ -58,3 +58,36 @@ FOUND
   return 1
 }
 `;
+
+/** The other members may have changed already: who refuses this one has so long, in s, to let go before a person is told. */
+export const PATIENCE_S = 120;
+
+/**
+ * Asks snapd for the revision once. It answers within two minutes, since it asks its store first; after a time-out, and with another
+ * change under way (10), the next look tells. Its sentences are broken into lines, so words are matched. A snap in devmode, as own builds
+ * are, gets another revision in devmode alone. `ownCase`: a branch for what only this verb of snap says.
+ */
+export function askSnapd(verb: 'refresh' | 'install', args: string, ownCase: string): string {
+  return `ask() {
+  case ,$notes, in *,devmode,*) mode=--devmode ;; *) mode= ;; esac
+  said=$(timeout -k 1 130 snap ${verb} --no-wait ${args} 2>&1)
+  code=$?
+  set -f
+  set -- $said
+  set +f
+  said=" $* "
+  case $code$said in
+    '0 '*)
+      said=\${said% } asked=\${said##* }
+      case $asked in ''|*[!0-9]*) asked=none ;; esac
+      return ;;
+    '10 '*|'124 '*|'125 '*|'137 '*) return ;;
+    *' running apps '*|*' running hooks '*) find_session; why="session$session" ;;
+    ${ownCase}
+    *) failed reason=snap-${verb} code=$code ;;
+  esac
+  [ "$(date +%s)" -lt "$patience" ] || refused reason=$why
+  sleep 2
+}
+`;
+}

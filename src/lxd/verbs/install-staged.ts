@@ -4,7 +4,7 @@
  * snapd would do it all again, with one more restart.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
-import { FIND_SESSION, snapState } from '../texts/snapd.ts';
+import { FIND_SESSION, snapState, askSnapd, PATIENCE_S } from '../texts/snapd.ts';
 import { ANSWERS, COUNT_INSTANCES, UPGRADE } from '../texts/upgrade.ts';
 import { waitedMs } from '../timeouts.ts';
 import { waitText, type Body } from '../texts/build.ts';
@@ -22,32 +22,7 @@ export const installStaged: Verb<Call> = {
   look,
 };
 
-/** The others may have changed already: who refuses this one has so long, in s, to let go before a person is told. */
-const PATIENCE_S = 120;
-
-/** Another change under way (10) and a time-out are no answer: the next look tells. snapd's sentences are broken into lines. */
-const ASK = `ask() {
-  case ,$notes, in *,devmode,*) mode=--devmode ;; *) mode= ;; esac
-  said=$(timeout -k 1 130 snap install --no-wait $mode "$staged_file" 2>&1)
-  code=$?
-  set -f
-  set -- $said
-  set +f
-  said=" $* "
-  case $code$said in
-    '0 '*)
-      said=\${said% } asked=\${said##* }
-      case $asked in ''|*[!0-9]*) asked=none ;; esac
-      return ;;
-    '10 '*|'124 '*|'125 '*|'137 '*) return ;;
-    *' running apps '*|*' running hooks '*) find_session; why="session$session" ;;
-    *' find signatures '*) refused reason=no-signature ;;
-    *) failed reason=snap-install code=$code ;;
-  esac
-  [ "$(date +%s)" -lt "$patience" ] || refused reason=$why
-  sleep 2
-}
-`;
+const ASK = askSnapd('install', '$mode "$staged_file"', "*' find signatures '*) refused reason=no-signature ;;");
 
 /** How many instances run is noted once, just before. A change that fails is asked for once more. */
 function text({ revision, waitS, settles }: Call): Body {

@@ -4,7 +4,7 @@
  * path of a host's shutdown; holds are neither set nor released here.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
-import { FIND_SESSION, snapState } from '../texts/snapd.ts';
+import { FIND_SESSION, snapState, PATIENCE_S, askSnapd } from '../texts/snapd.ts';
 import { waitedMs } from '../timeouts.ts';
 import { waitText, type Body } from '../texts/build.ts';
 import type { Verb } from '../verb.ts';
@@ -21,36 +21,11 @@ export const refresh: Verb<Call> = {
   look,
 };
 
-/** The other members may have changed already: who refuses this one has so long, in s, to let go before a person is told. */
-const PATIENCE_S = 120;
-
-/**
- * Asks snapd for the revision once. It answers within two minutes, since it asks its store first; after a time-out, and with another
- * change under way (10), the next look tells. Its sentences are broken into lines, so words are matched. A snap in devmode, as own builds
- * are, gets another revision in devmode alone.
- */
-const ASK = `ask() {
-  case ,$notes, in *,devmode,*) mode=--devmode ;; *) mode= ;; esac
-  said=$(timeout -k 1 130 snap refresh --no-wait lxd --revision="$wanted" $mode 2>&1)
-  code=$?
-  set -f
-  set -- $said
-  set +f
-  said=" $* "
-  case $code$said in
-    '0 '*)
-      said=\${said% } asked=\${said##* }
-      case $asked in ''|*[!0-9]*) asked=none ;; esac
-      return ;;
-    '10 '*|'124 '*|'125 '*|'137 '*) return ;;
-    *' running apps '*|*' running hooks '*) find_session; why="session$session" ;;
-    *'network error'*|*' dial tcp'*|*' contact '*' store'*|*'marked offline'*|*'too many requests'*) why=store ;;
-    *) failed reason=snap-refresh code=$code ;;
-  esac
-  [ "$(date +%s)" -lt "$patience" ] || refused reason=$why
-  sleep 2
-}
-`;
+const ASK = askSnapd(
+  'refresh',
+  'lxd --revision="$wanted" $mode',
+  "*'network error'*|*' dial tcp'*|*' contact '*' store'*|*'marked offline'*|*'too many requests'*) why=store ;;",
+);
 
 /** A change that failed is asked for once more: the start of the older LXD can undo its own installation. */
 function text({ revision, waitS }: Call): Body {
