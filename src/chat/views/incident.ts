@@ -7,7 +7,6 @@ import { shortened } from '../../words/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
-import { describeDuration } from '../../words/spans.ts';
 import { headlineOf, type Standing } from '../../words/cards/headline.ts';
 import { approvalBlocks, type PlanView } from './plan.ts';
 import { headOf } from '../../words/cards/run.ts';
@@ -77,9 +76,9 @@ export function incidentMessage(view: IncidentView): Message {
 
 function headOfIncident({ incident, run, standings }: IncidentView): string {
   if (run !== null) return headOf(run);
-  if (incident.state === 'resolved') return `resolved, after ${lastedOf(incident)}`;
+  if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
   const down = headlineOf(standings);
-  if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(lastedOf(incident));
+  if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(incident);
   const what = down ?? shortened(incident.title, LONGEST_HEAD);
   return incident.lead === null ? INCIDENT_CARD.nobodyOnIt(what) : what;
 }
@@ -155,11 +154,6 @@ export function incidentsMessage(incidents: readonly Incident[], cluster: string
 function toneOf({ state, severity }: Incident): Tone {
   if (state === 'resolved' || state === 'mitigated') return 'good';
   return severity === 'minor' ? 'warning' : 'danger';
-}
-
-/** Until its harm was over. */
-function lastedOf({ opened, mitigated, resolved }: Incident): string {
-  return describeDuration((mitigated ?? resolved ?? opened).at - opened.at);
 }
 
 function commandsAfterIncident({ state, id, cluster }: Incident): readonly string[] {

@@ -34,5 +34,6 @@ export function notDone(act: NotDone, about: string): string {
 
 /** Refused before its command began. */
 export function notDoing(command: string, cluster: string | null): string {
+  if (cluster !== null && (command === 'recover' || command === 'upgrade')) return notDone(command, cluster);
   return cluster === null ? `Not doing ${command}` : `Not doing ${command} on ${cluster}`;
 }

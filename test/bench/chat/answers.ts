@@ -17,7 +17,7 @@ export const MIX: readonly Typed[] = [
   { line: 'help', command: 'help', options: {}, answer: /What Lockstep can do/ },
   helpFor('recover'),
   { line: 'runs', command: 'runs', options: {}, answer: /No runs yet/ },
-  { line: 'recover dark', command: 'recover', options: { cluster: 'dark' }, answer: /Not doing recover on dark/ },
+  { line: 'recover dark', command: 'recover', options: { cluster: 'dark' }, answer: /Not recovering dark/ },
 ];
 
 export function helpFor(command: string): Typed {

@@ -1,0 +1,15 @@
+/** First lines of cards. */
+import { expect, test } from 'vitest';
+import { notDoing } from '../../src/words/answers/not-done.ts';
+import { INCIDENT_CARD } from '../../src/words/cards/incident.ts';
+
+test('a refusal for a role is headed like any other of that command', () => {
+  expect(notDoing('upgrade', 'prod')).toBe('Not upgrading prod');
+  expect(notDoing('recover', 'prod')).toBe('Not recovering prod');
+});
+
+test('the span of an incident that was opened again does not read as its outage', () => {
+  const incident = { opened: { at: 0 }, mitigated: { at: 280_000 }, resolved: null, reopens: 0 };
+  expect(INCIDENT_CARD.mitigated(incident)).toBe('in step again, after 4 min 40 s');
+  expect(INCIDENT_CARD.resolved({ ...incident, reopens: 1 })).toBe('resolved, 4 min 40 s after it first began');
+});
