@@ -26,7 +26,7 @@ import {
 } from '../words/cli/console.ts';
 import { notRunning, serviceHereWords } from '../words/cli/service.ts';
 import { complain, tell } from './complain.ts';
-import { findDataDir, type TargetOptions } from './open.ts';
+import { findDataDir, type SetupOptions } from './open.ts';
 import { commandLine } from './installation.ts';
 import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
@@ -34,7 +34,7 @@ import { readVersion } from './version.ts';
 
 export const BAD_ENDS: ReadonlySet<RunState> = new Set(['accepted', 'failed', 'paused', 'stale']);
 
-interface ConsoleOptions extends TargetOptions {
+interface ConsoleOptions extends SetupOptions {
   readonly json: boolean;
   readonly as: string | undefined;
 }

@@ -25,11 +25,11 @@ export async function auditCommand(args: readonly string[]): Promise<number> {
   }
   const opened = openWithoutClusters(values.data);
   if (!opened.ok) return opened.exitCode;
-  const reader = openAudit(opened.target.dataDir);
+  const reader = openAudit(opened.setup.dataDir);
   // A database that is no longer one is an answer to the question; a directory without one is not.
   if (!reader.ok) return reader.error.code === 'data-corrupt' ? tellProblem(reader.error) : complain(reader.error);
   try {
-    return await verifyWith(reader.value, dataFiles(opened.target.dataDir).archives, values.expect);
+    return await verifyWith(reader.value, dataFiles(opened.setup.dataDir).archives, values.expect);
   } finally {
     reader.value.close();
   }

@@ -71,5 +71,5 @@ function read(args: readonly string[], usage: string): Asked | number {
     return complain(ARGUMENT_FAULTS.oneFile(usage));
   }
   const opened = openWithoutClusters(values.data);
-  return opened.ok ? { file: resolve(file), dataDir: opened.target.dataDir } : opened.exitCode;
+  return opened.ok ? { file: resolve(file), dataDir: opened.setup.dataDir } : opened.exitCode;
 }

@@ -23,7 +23,7 @@ import { complain, tell } from './complain.ts';
 import { checkConfigured } from './chats.ts';
 import { helpNotes } from './help-notes.ts';
 import { localChecks } from './local-checks.ts';
-import { openTarget, type Target } from './open.ts';
+import { openSetup, type Setup } from './open.ts';
 import { parseOptions } from './options.ts';
 import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
@@ -54,10 +54,10 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   }
   const attached = await attachToService(values);
   if (attached !== null) return attached;
-  const opened = await openTarget(values);
+  const opened = await openSetup(values);
   if (!opened.ok) return opened.exitCode;
-  if (values.data === undefined && opened.target.rehearsal !== null) tellOfService();
-  return runConsole(opened.target, { json: values.json, name: values.as ?? osUser(), failpoints });
+  if (values.data === undefined && opened.setup.rehearsal !== null) tellOfService();
+  return runConsole(opened.setup, { json: values.json, name: values.as ?? osUser(), failpoints });
 }
 
 interface ConsoleOptions {
@@ -66,17 +66,17 @@ interface ConsoleOptions {
   readonly failpoints: Failpoints;
 }
 
-async function runConsole(target: Target, options: ConsoleOptions): Promise<number> {
+async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number> {
   const interactive = process.stdin.isTTY && process.stdout.isTTY && !options.json;
   const output = createOutput(process.stdout, interactive && isScreen());
   const chat = createConsoleChat({
     output,
     clock: createClock(),
     json: options.json,
-    filesDirectory: join(target.dataDir, 'exports'),
+    filesDirectory: join(setup.dataDir, 'exports'),
     layout: outputLayout,
   });
-  const started = await openLockstep(target, chat, { failpoints: options.failpoints, output });
+  const started = await openLockstep(setup, chat, { failpoints: options.failpoints, output });
   if (!started.ok) return complain(started.error);
   const lockstep = started.value;
   const session = createSession({
@@ -87,10 +87,10 @@ async function runConsole(target: Target, options: ConsoleOptions): Promise<numb
     osUser: osUser(),
     waitsForRuns: !interactive,
   });
-  greet(target, session, { output: interactive ? output : null, json: options.json });
+  greet(setup, session, { output: interactive ? output : null, json: options.json });
   const watch = startWatch(lockstep.deps);
   try {
-    return await converse({ lockstep, session, chat, output, interactive, target });
+    return await converse({ lockstep, session, chat, output, interactive, setup });
   } finally {
     await watch.stop();
     await lockstep.stop();
@@ -104,11 +104,11 @@ interface Opening {
 }
 
 export function openLockstep(
-  target: Target,
+  setup: Setup,
   chat: ConsoleChat,
   { failpoints = createFailpoints(), output }: Opening = {},
 ): ReturnType<typeof createLockstep> {
-  const { config, dataDir } = target;
+  const { config, dataDir } = setup;
   // A person at a terminal reads answers, not the log; warnings and errors stay.
   const level = config.logLevel === 'info' ? 'warn' : config.logLevel;
   const screen = process.stderr.isTTY ? output?.screen : undefined;
@@ -123,14 +123,14 @@ export function openLockstep(
     command: ['lockstep', ...process.argv.slice(2)].join(' '),
     chats: [chat],
     minEditMs: MIN_EDIT_MS,
-    helpNotes: helpNotes(target),
-    localChecks: async (store) => [...(await localChecks(target, store)), ...(await checkTokens(target, log))],
+    helpNotes: helpNotes(setup),
+    localChecks: async (store) => [...(await localChecks(setup, store)), ...(await checkTokens(setup, log))],
     failpoints,
   });
 }
 
 /** The console speaks to no platform; the doctor looks at those that have a token. A rehearsal leaves them alone. */
-function checkTokens({ config, rehearsal }: Target, log: Log): Promise<readonly DoctorCheck[]> {
+function checkTokens({ config, rehearsal }: Setup, log: Log): Promise<readonly DoctorCheck[]> {
   if (rehearsal !== null || (config.slack === null && config.discord === null)) return Promise.resolve([]);
   const system = { clock: createClock(), timers: createTimers(), log };
   return checkConfigured({ access: config, clusters: config.clusters, ...system });
@@ -142,16 +142,16 @@ interface Conversation {
   readonly chat: ConsoleChat;
   readonly output: TerminalOutput;
   readonly interactive: boolean;
-  readonly target: Target;
+  readonly setup: Setup;
 }
 
 async function converse(conversation: Conversation): Promise<number> {
-  const { lockstep, session, chat, output, interactive, target } = conversation;
+  const { lockstep, session, chat, output, interactive, setup } = conversation;
   const stop = onSignals({ interrupts: !interactive });
   const reconciled = lockstep.reconcile();
   reconciled.catch(() => undefined);
   if (interactive) {
-    const clusters = target.config.clusters.map((cluster) => cluster.name);
+    const clusters = setup.config.clusters.map((cluster) => cluster.name);
     const completion = { commands: COMMANDS, clusters };
     const { stdin: input, stdout } = process;
     await runInteractive({
@@ -197,8 +197,8 @@ interface Greeting {
   readonly json: boolean;
 }
 
-function greet(target: Target, session: ConsoleSession, { output, json }: Greeting): void {
-  const { rehearsal, config } = target;
+function greet(setup: Setup, session: ConsoleSession, { output, json }: Greeting): void {
+  const { rehearsal, config } = setup;
   const clusters = config.clusters.map((cluster) => cluster.name);
   const line = greetingWords({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
   if (output !== null) output.print(wrap(`${line} ${helpHintWords()}`, outputLayout().width).join('\n'));

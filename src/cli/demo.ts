@@ -32,7 +32,7 @@ import { onStage } from './demo-cards.ts';
 import { makeDirectory } from './directory.ts';
 import { exportTimeline } from './export.ts';
 import { commandLine } from './installation.ts';
-import { openConfigured, openWithoutClusters, type Target } from './open.ts';
+import { openConfigured, openWithoutClusters, type Setup } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
 import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
@@ -46,7 +46,7 @@ export async function demoCommand(args: readonly string[]): Promise<number> {
   const base = openWithoutClusters(parsed.value.data);
   if (!base.ok) return base.exitCode;
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
-  const dir = join(base.target.dataDir, 'demo', stamp);
+  const dir = join(base.setup.dataDir, 'demo', stamp);
   const { ensureRehearsal, stopRehearsal } = await import('../rehearsal/ensure.ts');
   const made = makeDirectory(dir);
   if (!made.ok) return complain(made.error);
@@ -56,7 +56,7 @@ export async function demoCommand(args: readonly string[]): Promise<number> {
     const { config } = await ensureRehearsal({ dir: join(dir, 'rehearsal'), scenario: SCENARIO });
     const opened = openConfigured({ config, data: join(dir, 'data') });
     if (!opened.ok) return opened.exitCode;
-    return await tour({ ...opened.target, rehearsal: { scenario: SCENARIO, dir } }, stop);
+    return await tour({ ...opened.setup, rehearsal: { scenario: SCENARIO, dir } }, stop);
   } catch (error) {
     complain(tourFailed(error instanceof Error ? error.message : String(error)));
     return 1;
@@ -73,14 +73,14 @@ interface Stage {
   readonly width: number;
 }
 
-async function tour(target: Target, stop: AbortSignal): Promise<number> {
+async function tour(setup: Setup, stop: AbortSignal): Promise<number> {
   const clock = createClock();
   const began = clock.monotonicMs();
   const { style, width } = outputLayout();
   const stage: Stage = { output: createOutput(process.stdout, isScreen()), style, width: Math.min(width, 100) };
   const chat = createConsoleChat({ output: stage.output, clock, json: false, layout: outputLayout });
   const seen: Data[] = [];
-  const started = await openLockstep(target, { ...chat, ...staged(chat, seen) }, { output: stage.output });
+  const started = await openLockstep(setup, { ...chat, ...staged(chat, seen) }, { output: stage.output });
   if (!started.ok) return complain(started.error);
   const lockstep = started.value;
   const session = createSession({
@@ -95,7 +95,7 @@ async function tour(target: Target, stop: AbortSignal): Promise<number> {
   try {
     narrate(stage, INTRODUCTION);
     await lockstep.reconcile();
-    await untilReadable(lockstep, target.config.clusters);
+    await untilReadable(lockstep, setup.config.clusters);
     for (const [index, chapter] of CHAPTERS.entries()) {
       open(stage, chapter, index);
       await session.line(`/as ${chapter.person}`, stop);
@@ -103,7 +103,7 @@ async function tour(target: Target, stop: AbortSignal): Promise<number> {
       if (stop.aborted) return ended();
     }
     const healed = isHealed(seen);
-    await close(stage, lockstep, target, { healed, tookMs: clock.monotonicMs() - began });
+    await close(stage, lockstep, setup, { healed, tookMs: clock.monotonicMs() - began });
     return healed ? 0 : 1;
   } finally {
     keys.close();
@@ -189,10 +189,10 @@ interface End {
   readonly tookMs: number;
 }
 
-async function close(stage: Stage, lockstep: Lockstep, target: Target, { healed, tookMs }: End): Promise<void> {
+async function close(stage: Stage, lockstep: Lockstep, setup: Setup, { healed, tookMs }: End): Promise<void> {
   const { output, style } = stage;
-  const cluster = target.config.clusters[0]?.name ?? '';
-  const files = await exportTimeline(lockstep, cluster, join(target.dataDir, 'exports'));
+  const cluster = setup.config.clusters[0]?.name ?? '';
+  const files = await exportTimeline(lockstep, cluster, join(setup.dataDir, 'exports'));
   output.print(`\n${style.strong(tourOverWords(healed ? tookMs : null))}`);
   const picture = files.find((path) => path.endsWith('.png')) ?? files.find((path) => path.endsWith('.svg'));
   narrate(stage, pictureWords());

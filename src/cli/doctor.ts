@@ -22,10 +22,10 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
   if (!opened.ok) return opened.exitCode;
   const output = createOutput(process.stdout, false);
   const chat = createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
-  const started = await openLockstep(opened.target, chat);
+  const started = await openLockstep(opened.setup, chat);
   if (!started.ok) return complain(started.error);
   try {
-    const found = await examine(started.value.deps, opened.target.config.clusters);
+    const found = await examine(started.value.deps, opened.setup.config.clusters);
     const checks = found.checks.map((check) => ({
       ...check,
       next: check.next === null ? null : placeFiles(check.next),

@@ -1,8 +1,8 @@
 /** The lines at the end of the help: which clusters there are, and that a rehearsal is one. */
 import { clustersNote, rehearsalNote } from '../words/cli/console.ts';
-import type { Target } from './open.ts';
+import type { Setup } from './open.ts';
 
-export function helpNotes({ rehearsal, config }: Pick<Target, 'rehearsal' | 'config'>): readonly string[] {
+export function helpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
   if (rehearsal === null) return [clustersNote(config.clusters.map((cluster) => cluster.name))];
   return [rehearsalNote(rehearsal.scenario)];
 }

@@ -3,16 +3,16 @@ import { statfs } from 'node:fs/promises';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { DoctorCheck } from '../app/call/deps.ts';
 import { damagedTimelineWords, littleRoomWords } from '../words/answers/doctor.ts';
-import type { Target } from './open.ts';
+import type { Setup } from './open.ts';
 
 const DISK_WARN_BYTES = 1024 ** 3;
 const DISK_FAIL_BYTES = 64 * 1024 ** 2;
 
-export async function localChecks(target: Target, store: SqliteStore): Promise<readonly DoctorCheck[]> {
-  return [...configChecks(target), await diskCheck(target.dataDir), databaseCheck(target.dataDir, store)];
+export async function localChecks(setup: Setup, store: SqliteStore): Promise<readonly DoctorCheck[]> {
+  return [...configChecks(setup), await diskCheck(setup.dataDir), databaseCheck(setup.dataDir, store)];
 }
 
-function configChecks({ config }: Target): readonly DoctorCheck[] {
+function configChecks({ config }: Setup): readonly DoctorCheck[] {
   const target = config.clustersPath ?? 'environment';
   if (config.warnings.length === 0) return [{ id: 'config', target, state: 'ok', next: null }];
   return config.warnings.map(({ where, text, next }) => {

@@ -11,14 +11,14 @@ import { complain, tell, USAGE_EXIT } from './complain.ts';
 import { makeDirectory } from './directory.ts';
 import { placeFiles } from './installation.ts';
 
-export interface Target {
+export interface Setup {
   readonly config: Config;
   /** Where this process keeps its data. */
   readonly dataDir: string;
   readonly rehearsal: { readonly scenario: string; readonly dir: string } | null;
 }
 
-export interface TargetOptions {
+export interface SetupOptions {
   readonly config: string | undefined;
   readonly data: string | undefined;
   readonly scenario: string | undefined;
@@ -26,10 +26,10 @@ export interface TargetOptions {
   readonly fresh: boolean;
 }
 
-export type Opened = { readonly ok: true; readonly target: Target } | { readonly ok: false; readonly exitCode: number };
+export type Opened = { readonly ok: true; readonly setup: Setup } | { readonly ok: false; readonly exitCode: number };
 
 /** With `--config` that configuration, else the rehearsal. */
-export async function openTarget(options: TargetOptions): Promise<Opened> {
+export async function openSetup(options: SetupOptions): Promise<Opened> {
   if (options.config !== undefined && options.scenario !== undefined) {
     return failed(complain(OPENING_FAULTS.both()));
   }
@@ -38,23 +38,20 @@ export async function openTarget(options: TargetOptions): Promise<Opened> {
 }
 
 /** The configured clusters: `--config`, else LOCKSTEP_CONFIG, else clusters.yaml here. Makes the data directory. */
-export function openConfigured(options: Pick<TargetOptions, 'config' | 'data'>): Opened {
+export function openConfigured(options: Pick<SetupOptions, 'config' | 'data'>): Opened {
   const opened = readConfigured(options);
   if (!opened.ok) return opened;
-  const made = makeDirectory(opened.target.dataDir);
+  const made = makeDirectory(opened.setup.dataDir);
   return made.ok ? opened : failed(complain(made.error));
 }
 
-interface Reading extends Pick<TargetOptions, 'config' | 'data'> {
+interface Reading extends Pick<SetupOptions, 'config' | 'data'> {
   /** End of the places whose warnings the command is about to settle: they are not told. */
   readonly settles?: string;
 }
 
 /** The same as values, for whoever tells the problems himself. */
-export function loadConfigured({
-  config,
-  data,
-}: Pick<TargetOptions, 'config' | 'data'>): ReturnType<typeof loadConfig> {
+export function loadConfigured({ config, data }: Pick<SetupOptions, 'config' | 'data'>): ReturnType<typeof loadConfig> {
   return loadConfig({
     cwd: process.cwd(),
     clusters: 'required',
@@ -69,7 +66,7 @@ export function readConfigured({ settles, ...options }: Reading): Opened {
   if (!loaded.ok) return failed(explain(loaded.error));
   const warnings = loaded.value.warnings.filter(({ where }) => settles === undefined || !where.endsWith(settles));
   if (warnings.length > 0) process.stderr.write(placeFiles(formatConfigProblems(warnings)));
-  return { ok: true, target: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
 }
 
 /** Configuration without clusters: for what needs the data directory alone. */
@@ -80,7 +77,7 @@ export function openWithoutClusters(data: string | undefined): Opened {
     ...(data === undefined ? {} : { dataDir: data }),
   });
   if (!loaded.ok) return failed(explain(loaded.error));
-  return { ok: true, target: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
 }
 
 /** Where the data is, whatever else is wrong with the configuration; null when that can't be said. */
@@ -90,14 +87,14 @@ export function findDataDir(data: string | undefined): string | null {
   return loaded.ok ? loaded.value.dataDir : null;
 }
 
-async function openRehearsal({ data, scenario, fresh }: TargetOptions): Promise<Opened> {
+async function openRehearsal({ data, scenario, fresh }: SetupOptions): Promise<Opened> {
   const base = openWithoutClusters(data);
   if (!base.ok) return base;
   const { SCENARIOS, DEFAULT_SCENARIO } = await import('../rehearsal/scenarios.ts');
   const name = scenario ?? DEFAULT_SCENARIO;
   const names = SCENARIOS.map((each) => each.name);
   if (!names.includes(name)) return failed(unknownScenario(name, names));
-  const home = data === undefined ? join(base.target.dataDir, 'rehearsal') : base.target.dataDir;
+  const home = data === undefined ? join(base.setup.dataDir, 'rehearsal') : base.setup.dataDir;
   const dir = join(home, data === undefined ? name : 'rehearsal');
   // Where the directory was named, what runs or was saved there goes on.
   const made = makeDirectory(dir);
@@ -112,7 +109,7 @@ async function openRehearsal({ data, scenario, fresh }: TargetOptions): Promise<
   });
   if (!loaded.ok) return failed(explain(loaded.error));
   const { dataDir } = loaded.value;
-  return { ok: true, target: { config: loaded.value, dataDir, rehearsal: { scenario: ready.scenario, dir } } };
+  return { ok: true, setup: { config: loaded.value, dataDir, rehearsal: { scenario: ready.scenario, dir } } };
 }
 
 type Ready =

@@ -19,7 +19,7 @@ export async function registerCommand(args: readonly string[]): Promise<number> 
   if (!parsed.ok) return complain(parsed.error);
   const opened = openWithoutClusters(undefined);
   if (!opened.ok) return opened.exitCode;
-  const { discord, proxy } = opened.target.config;
+  const { discord, proxy } = opened.setup.config;
   if (proxy !== null) goThrough(proxy);
   const { clear } = parsed.value;
   if (discord !== null) return clear === undefined ? registerIn(discord, {}) : clearIn(discord, clear, {});

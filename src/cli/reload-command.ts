@@ -17,8 +17,8 @@ export async function reloadCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return complain(parsed.error);
   const opened = openWithoutClusters(parsed.value.data);
   if (!opened.ok) return opened.exitCode;
-  const answered = await askService(opened.target.dataDir);
-  if (!answered.ok) return complain(reloadFault(opened.target.dataDir, answered.error));
+  const answered = await askService(opened.setup.dataDir);
+  if (!answered.ok) return complain(reloadFault(opened.setup.dataDir, answered.error));
   for (const line of answered.value.lines) {
     if (answered.value.ok) process.stdout.write(`${visibleLine(line)}\n`);
     else tell(visibleLine(line));

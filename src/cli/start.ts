@@ -11,7 +11,7 @@ import { endingWords, noChat, startingWords, strandedAdvice } from '../words/cli
 import { complain, tell } from './complain.ts';
 import { helpNotes } from './help-notes.ts';
 import { localChecks } from './local-checks.ts';
-import { loadConfigured, openConfigured, type Target } from './open.ts';
+import { loadConfigured, openConfigured, type Setup } from './open.ts';
 import type { Observed } from './observed.ts';
 import { parseOptionsAlone } from './options.ts';
 import { createReloading } from './reloading.ts';
@@ -35,8 +35,8 @@ export async function startCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return complain(parsed.error);
   const opened = openConfigured(parsed.value);
   if (!opened.ok) return opened.exitCode;
-  const { slack, discord } = opened.target.config;
-  if (slack !== null || discord !== null) return serve(opened.target, parsed.value);
+  const { slack, discord } = opened.setup.config;
+  if (slack !== null || discord !== null) return serve(opened.setup, parsed.value);
   return complain(noChat());
 }
 
@@ -46,14 +46,14 @@ interface StartOptions {
   readonly wait: boolean;
 }
 
-async function serve(target: Target, { wait, ...places }: StartOptions): Promise<number> {
-  const { config, dataDir } = target;
+async function serve(setup: Setup, { wait, ...places }: StartOptions): Promise<number> {
+  const { config, dataDir } = setup;
   const log = createLog({ level: config.logLevel });
   for (const secret of config.secrets) log.registerSecret(secret);
   // Every part of the service holds these two lists: a reload changes what is in them.
   const clusters = [...config.clusters];
-  const notes = [...helpNotes(target)];
-  let latest = target;
+  const notes = [...helpNotes(setup)];
+  let latest = setup;
   const reloading = createReloading({
     config,
     clusters,
@@ -65,7 +65,7 @@ async function serve(target: Target, { wait, ...places }: StartOptions): Promise
       observed?.reloaded(next !== null);
       if (next === null) return;
       for (const secret of next.secrets) log.registerSecret(secret);
-      latest = { ...target, config: next };
+      latest = { ...setup, config: next };
       notes.splice(0, notes.length, ...helpNotes(latest));
     },
   });

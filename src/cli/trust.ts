@@ -22,7 +22,7 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
   }
   const opened = readConfigured({ config: parsed.value.values.config, data: undefined, settles: '.ssh.knownHosts' });
   if (!opened.ok) return opened.exitCode;
-  const { clusters, agentSocket } = opened.target.config;
+  const { clusters, agentSocket } = opened.setup.config;
   const cluster = clusters.find((each) => each.name === name);
   if (cluster === undefined) {
     const names = clusters.map((each) => each.name);

@@ -13,7 +13,7 @@ import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createPresent } from '../../src/app/run/present.ts';
 import { consoleCommand, openLockstep } from '../../src/cli/console.ts';
-import { openTarget } from '../../src/cli/open.ts';
+import { openSetup } from '../../src/cli/open.ts';
 import { parseOptions } from '../../src/cli/options.ts';
 import { requireRunId } from '../../src/domain/base/ids.ts';
 import { createFailpoints, FAILPOINTS } from '../../src/engine/failpoints.ts';
@@ -44,7 +44,7 @@ async function press([run = '', label = '', ...args]: readonly string[]): Promis
   const parsed = parseOptions(args, OPTIONS, 'press RUN LABEL');
   if (!parsed.ok) throw new Error(parsed.error.text);
   const { config, data, as = '' } = parsed.value.values;
-  const opened = await openTarget({ config, data, scenario: undefined, fresh: false });
+  const opened = await openSetup({ config, data, scenario: undefined, fresh: false });
   if (!opened.ok) return opened.exitCode;
   const layout = () => ({ width: 100, style: PLAIN });
   const chat = createConsoleChat({
@@ -53,7 +53,7 @@ async function press([run = '', label = '', ...args]: readonly string[]): Promis
     json: true,
     layout,
   });
-  const started = await openLockstep(opened.target, chat);
+  const started = await openLockstep(opened.setup, chat);
   if (!started.ok) throw new Error(started.error.text);
   await started.value.reconcile();
   const token = await findToken(started.value, run, label);

@@ -2,7 +2,7 @@
  * A golden: everything that Lockstep says of one situation, as text that a person can read and a change shows up in. Owns the form;
  * the situations are in `test/domain/goldens/scenarios`. Nothing is left out, so that no text changes unseen.
  */
-import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check.ts';
+import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check-move.ts';
 import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
 import type { Finding } from '../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';

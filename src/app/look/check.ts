@@ -1,7 +1,7 @@
 /** `check`: a fresh look, then the question whether that version would strand the cluster. Changes nothing. */
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../domain/data.ts';
-import { checkMove } from '../../domain/diagnose/check.ts';
+import { checkMove } from '../../domain/diagnose/check-move.ts';
 import { checkWords } from '../../words/check.ts';
 import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';

@@ -18,7 +18,7 @@ interface Build {
   readonly channel?: string;
 }
 
-export interface Target {
+export interface UpgradeTarget {
   /** To be followed from then on; null where that is the one that members track. */
   readonly channel: string | null;
   readonly revisions: ReadonlyMap<MemberName, string>;
@@ -42,7 +42,7 @@ export interface Known {
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
-export function chooseTarget(known: Known): Result<Target, NoTarget> {
+export function chooseTarget(known: Known): Result<UpgradeTarget, NoTarget> {
   const architectures = [...new Set(known.members.map(({ architecture }) => architecture ?? ''))];
   const builds = new Map<string, Build>();
   for (const architecture of architectures) {

@@ -10,7 +10,7 @@ import { requestedTarget } from '../../domain/strategies/shared/target-build.ts'
 import { viewOf } from '../../domain/strategies/shared/view.ts';
 import type { AppDeps } from '../call/deps.ts';
 import type { NoTarget } from '../../words/answers/upgrade.ts';
-import { chooseTarget, type Target } from './choose-revision.ts';
+import { chooseTarget, type UpgradeTarget } from './choose-revision.ts';
 
 interface Seen {
   readonly cluster: ClusterConfig;
@@ -18,7 +18,11 @@ interface Seen {
   readonly diagnosis: Diagnosis;
 }
 
-export async function findTarget(deps: AppDeps, seen: Seen, to: string | null): Promise<Result<Target, NoTarget>> {
+export async function findTarget(
+  deps: AppDeps,
+  seen: Seen,
+  to: string | null,
+): Promise<Result<UpgradeTarget, NoTarget>> {
   const { members } = seen.diagnosis;
   const offers = await offersFor(deps, seen);
   const tracked = trackedBy(seen, members[0]?.member);

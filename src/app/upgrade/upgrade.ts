@@ -29,7 +29,7 @@ import { compilePlan, draft, heldBy } from '../run/draft.ts';
 import { expireOld } from '../run/run-choice.ts';
 import { keepCard, keepStaged, tidyStaged, whileStaging } from '../run/staged.ts';
 import { startTimeOf } from '../run/start-time.ts';
-import type { Target } from './choose-revision.ts';
+import type { UpgradeTarget } from './choose-revision.ts';
 import { findTarget } from './find-target.ts';
 import { findLastGap } from './last-gap.ts';
 import { createProgressCard } from './progress-card.ts';
@@ -128,7 +128,7 @@ function planFor(
   );
 }
 
-async function stageAndPlan(call: Call, look: Look, target: Target, request: Prepared): Promise<void> {
+async function stageAndPlan(call: Call, look: Look, target: UpgradeTarget, request: Prepared): Promise<void> {
   const { deps } = call;
   const { cluster } = look;
   const { address } = call;

@@ -1,6 +1,6 @@
 /** The reasons of a check before a change: every sentence, what brings it about, and what does not. */
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { FINDING_KINDS, type Finding, type FindingKind } from '../../../src/domain/finding/finding.ts';
 import type { BinaryFacts } from '../../../src/domain/facts/observation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';

@@ -1,7 +1,7 @@
 /** What holds for every observation, also for one that contradicts itself. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { type FindingKind, sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
 import { STRATEGIES } from '../../../src/domain/plan/plan.ts';

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check.ts';
+import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
 import { anySpec } from '../../support/any-observation.ts';
