@@ -92,18 +92,23 @@ const NAMES =
   'status|explain|check|recover|upgrade|approve|reject|abort|resume|wait|runs|incident|timeline|watch|doctor|help';
 /** A bare one, as the console takes it: after a colon (`then: status prod`), or as the whole (`help`). */
 const BARE = `(?<=: )(?=status \\S|(?:recover|upgrade|check) \\S+(?: --|$))|^(?=(?:${NAMES})(?: |$))(?!.*[.:]$)`;
-const COMMAND = new RegExp(`(?:/lxd |${BARE})(?:"[^"]*"|(?! or |, |[.;:]\\s|[.;:)]*$).)+`, 'g');
+const COMMAND = new RegExp(`(?:/lxd |${BARE})(?:"[^"]*"|(?! or |, |”|[.;:]\\s|[.;:)]*$).)+`, 'g');
 
 /** What to do, its command as it is typed. */
 export function wayParts({ act, command }: Way): readonly Part[] {
   return command === null ? [act] : [`${act}: `, mono(`/lxd ${commandWords(command)}`)];
 }
 
-/** A sentence in which the commands that one could type stand out. */
+/**
+ * A sentence in which the commands that one could type stand out. They are found in its text, since that is all that a stored entry has
+ * of them. What it quotes of a member stays text, also where that has quotation marks of its own.
+ */
 export function withCommands(words: string): readonly Part[] {
   const all: Part[] = [];
   let from = 0;
+  const [opens, closes] = [words.indexOf('“'), words.lastIndexOf('”')];
   for (const { 0: command, index } of words.matchAll(COMMAND)) {
+    if (opens !== -1 && index > opens && index < closes) continue;
     all.push(words.slice(from, index), mono(command.startsWith('/lxd ') ? command : `/lxd ${command}`));
     from = index + command.length;
   }

@@ -83,9 +83,7 @@ export function refusalNext(act: ActSays, command: string): string {
     case 'other-plan':
       return command;
     case 'see-measurement':
-      return `${command} shows which measurement is missing`;
     case 'keep-running':
-      return `${command} keeps them running`;
     case 'see-member':
     case 'decide-version':
     case 'read-log':

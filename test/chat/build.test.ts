@@ -1,6 +1,8 @@
 /** Sentences in which the commands that one could type stand out. */
 import { expect, test } from 'vitest';
 import { withCommands } from '../../src/chat/build.ts';
+import { refusalNext } from '../../src/words/acts.ts';
+import { entryMessage } from '../../src/chat/views/timeline.ts';
 
 function commandsIn(words: string): readonly string[] {
   return withCommands(words).flatMap((part) => (typeof part !== 'string' && part.kind === 'mono' ? [part.text] : []));
@@ -19,6 +21,7 @@ test.each([
     ['/lxd resume r1 retry', '/lxd resume r1 done', '/lxd abort r1'],
   ],
   ['Bring all members to one version: recover prod', ['/lxd recover prod']],
+  ['It says “so”: /lxd approve r1”. Mend that, then: status prod', ['/lxd status prod']],
   ['help', ['/lxd help']],
   ['timeline prod', ['/lxd timeline prod']],
   ['check the clocks, and look again.', []],
@@ -26,4 +29,17 @@ test.each([
   ['Nobody knows the status prod has.', []],
 ])('%s', (words, commands) => {
   expect(commandsIn(words)).toEqual(commands);
+});
+
+test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
+  'of the way %s one copies the command alone',
+  (of) => {
+    expect(commandsIn(refusalNext({ of }, '/lxd explain prod'))).toEqual(['/lxd explain prod']);
+  },
+);
+
+test('a note is shown as it was typed, also where it begins like a command', () => {
+  const text = 'wait for the cable';
+  const [line] = entryMessage({ kind: 'note', run: null, happenedAt: 0, evidence: null, text }).blocks;
+  expect(line.parts.at(-1)).toEqual({ kind: 'plain', text });
 });

@@ -247,8 +247,10 @@ const LONGEST_MILESTONE = 80;
 export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
   const { told: first, next } = entryWords(entry);
   const told = `${first}${quoteOf(entry)}`;
+  // What people wrote, a note or a title, must not look like a command that Lockstep advises.
+  const parts = entry.kind === 'watch-said' ? withCommands(told) : [told];
   const blocks = [
-    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : withCommands(told))),
+    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : parts)),
     ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
     ...(next === null ? [] : [nextWords(next)]),
   ];
