@@ -36,6 +36,8 @@ export PATH=/opt/host/usr/sbin:/opt/host/usr/bin
 cd /
 umount -l /.old
 ip link set lo up
+# up.sh plugs the card in meanwhile, and an sshd that does not find its address ends for good.
+until [ -n "$(ip -o -4 addr show dev eth0 2> /dev/null)" ]; do sleep 0.05; done
 while :; do
   ip link set eth0 up 2> /dev/null || true
   unshare --pid --fork --kill-child --mount --propagation private --mount-proc \
