@@ -18,6 +18,8 @@ const USAGE = 'npm run soak -- [--minutes M] [--seed S]';
 const DAY_MS = 86_400_000;
 /** Looks in the quiet part of a round: two a day. */
 const QUIET_LOOKS = 14;
+/** Two confirm a trouble. On a busy machine others fall into the change of the cluster, or into a leap. */
+const MOST_LOOKS = 12;
 /** On a busy machine members are late, and the answer is to ask again. */
 const MOST_ASKED = 8;
 const MOST_RETRIES = 5;
@@ -50,9 +52,9 @@ async function playRound(world: SoakWorld, told: Told, draw: Draw): Promise<stri
   const trouble = TROUBLES[draw(TROUBLES.length)] ?? TROUBLES[0];
   if (trouble === undefined) throw new Error('there is no trouble to play');
   await world.become(trouble.scenario, draw(1_000_000));
-  for (let looks = 0; (await world.see()).incident === null && looks < 4; looks += 1) await look(world, told);
-  const { incident } = await world.see();
-  if (incident === null) throw new Error(`${trouble.scenario}: the watch opened no incident`);
+  for (let looks = 0; (await world.see()).incident === null && looks < MOST_LOOKS; looks += 1) await look(world, told);
+  const { incident, watch } = await world.see();
+  if (incident === null) throw new Error(`${trouble.scenario}: the watch opened no incident: ${JSON.stringify(watch)}`);
   told.incidents.add(incident);
   await recover(world, told, trouble.line, draw);
   const note = `soak note ${told.notes.length + 1}`;

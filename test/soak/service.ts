@@ -4,7 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
+import { setFlagsFromString, getHeapCodeStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { observe } from '../../src/cli/observed.ts';
 import { startService, type Service } from '../../src/cli/service.ts';
@@ -13,6 +13,8 @@ import type { Log } from '../../src/ports/system.ts';
 import { clustersFor } from '../e2e/support/chat-world.ts';
 import { realClock, realTimers } from '../support/ssh/system.ts';
 import { installLeapingTime } from './time.ts';
+import { findWatchState } from '../../src/app/watch/watch-once.ts';
+import type { WatchState } from '../../src/domain/watch/state.ts';
 
 export interface ServicePlace {
   readonly configPath: string;
@@ -29,12 +31,14 @@ export interface Sight {
   readonly run: { readonly id: string; readonly state: string; readonly why: string } | null;
   /** Of the cluster's open incident. */
   readonly incident: string | null;
+  /** What the watch remembers, for the words of a failure. */
+  readonly watch: WatchState | null;
   /** What the service wrote to its log as an error, the first ones. */
   readonly errors: readonly string[];
 }
 
 export interface Size {
-  /** In use once rubbish is collected, with the buffers beside the heap. */
+  /** In use once rubbish is collected, with the buffers beside the heap; without what V8 compiles, which grows for long. */
   readonly memoryMb: number;
   readonly descriptors: number;
 }
@@ -54,7 +58,7 @@ const MOST_ERRORS = 20;
 const time = installLeapingTime();
 const errors: string[] = [];
 let looks = 0;
-let running: { readonly service: Service; readonly end: () => Promise<void> } | null = null;
+let running: Service | null = null;
 
 const log: Log = {
   debug: () => undefined,
@@ -67,9 +71,11 @@ const log: Log = {
   child: () => log,
 };
 
+/** Once for a process, as in `lockstep start`: prom-client can't stop what it measures of the process. */
+const observed = observe({ port: 0, host: '127.0.0.1', version: '0.0.0', clock: realClock, timers: realTimers, log });
+
 async function start({ configPath, dataDir, slack, discord, watchEveryMs }: ServicePlace): Promise<void> {
   const clusters = clustersFor(configPath, { slack: true, discord: true });
-  const observed = observe({ port: 0, host: '127.0.0.1', version: '0.0.0', clock: realClock, timers: realTimers, log });
   const started = await startService({
     config: {
       clusters: clusters.map((cluster) => ({ ...cluster, watchEveryMs })),
@@ -99,20 +105,13 @@ async function start({ configPath, dataDir, slack, discord, watchEveryMs }: Serv
     endpoints: { slackApiUrl: slack.apiUrl, discordRest: { api: discord.apiUrl, version: '10' } },
   });
   if (!started.ok) throw new Error(started.error.text);
-  const service = started.value;
-  running = {
-    service,
-    async end() {
-      await service.stop();
-      await observed.stop();
-    },
-  };
-  await service.greeted;
+  running = started.value;
+  await running.greeted;
 }
 
 async function see(): Promise<Sight> {
   if (running === null) throw new Error('the service does not run');
-  const { store, deps } = running.service.lockstep;
+  const { store, deps } = running.lockstep;
   const [run] = await store.listRuns({ limit: 1 });
   const [cluster] = deps.clusters;
   const incident = cluster === undefined ? null : await store.findOpenIncident(cluster.name);
@@ -120,6 +119,7 @@ async function see(): Promise<Sight> {
     looks,
     run: run === undefined ? null : { id: run.id, state: run.state, why: JSON.stringify(run.explanation) },
     incident: incident?.id ?? null,
+    watch: cluster === undefined ? null : await findWatchState(store, cluster.name),
     errors,
   };
 }
@@ -133,7 +133,11 @@ async function measure(): Promise<Size> {
     await sleep(50);
   }
   const { heapUsed, external } = process.memoryUsage();
-  return { memoryMb: (heapUsed + external) / 1024 / 1024, descriptors: readdirSync('/proc/self/fd').length };
+  const { code_and_metadata_size: code, bytecode_and_metadata_size: bytecode } = getHeapCodeStatistics();
+  return {
+    memoryMb: (heapUsed + external - code - bytecode) / 1024 / 1024,
+    descriptors: readdirSync('/proc/self/fd').length,
+  };
 }
 
 async function obey(order: Order): Promise<Sight | Size | null> {
@@ -142,7 +146,7 @@ async function obey(order: Order): Promise<Sight | Size | null> {
       await start(order.place);
       return null;
     case 'stop':
-      await running?.end();
+      await running?.stop();
       running = null;
       return null;
     case 'leap':
