@@ -6,7 +6,7 @@ import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { diagnose } from '../../domain/diagnose/index.ts';
 import type { ClusterName } from '../../domain/base/ids.ts';
 import { isAtWork } from '../../domain/run/run.ts';
-import { decide, type Surroundings } from '../../domain/watch/decide.ts';
+import { decide, type Surroundings, afterRecovery } from '../../domain/watch/decide.ts';
 import { type Offered, offeredIn } from '../../domain/watch/offered.ts';
 import { type Sight, sightOf, type Trouble } from '../../domain/watch/sight.ts';
 import { isWorthKeeping, parseWatchState, type WatchState } from '../../domain/watch/state.ts';
@@ -53,7 +53,8 @@ export async function watchOnce(
   const memory = channel === null ? {} : await channel.memoryOf(cluster.name);
   const offered = offeredIn({ observation, diagnosis, memory, releases });
   const sight = withOffered(sightOf(diagnosis, observation.endedAt), offered);
-  const { state, words, again } = decide(before.state, sight, around);
+  const verifiedAt = sight.out.length === 0 || around.quiet === 'run' ? null : await findVerified(store, cluster.name);
+  const { state, words, again } = decide(afterRecovery(before.state, verifiedAt), sight, around);
   for (const word of words) await speak(deps, cluster, word);
   // A run has the members to itself.
   if (around.quiet !== 'run') channel?.ask(cluster, observation);
@@ -107,4 +108,12 @@ async function surroundingsOf(
 async function isWorkedOn(store: Store, cluster: ClusterName): Promise<boolean> {
   const run = await store.findActiveRun(cluster);
   return run !== null && isAtWork(run);
+}
+
+/** When the newest run succeeded; null where it did not, or an incident still says that there is harm. */
+async function findVerified(store: Store, cluster: ClusterName): Promise<number | null> {
+  const incident = await store.findOpenIncident(cluster);
+  if (incident !== null && incident.state !== 'mitigated') return null;
+  const [run] = await store.listRuns({ cluster, limit: 1 });
+  return run?.state === 'succeeded' ? run.endedAt : null;
 }

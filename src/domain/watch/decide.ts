@@ -162,3 +162,12 @@ function stillWarned(
     }),
   );
 }
+
+/**
+ * What is wrong after a recovery was verified is new trouble, also where it is the same and came back before the watch saw it gone: people
+ * believe that it is over. `verifiedAt` in ms UTC.
+ */
+export function afterRecovery(state: WatchState, verifiedAt: number | null): WatchState {
+  if (verifiedAt === null || state.badSince === null || state.badSince >= verifiedAt) return state;
+  return { ...state, told: [], suspicion: null, badSince: null, aheadSince: null, lastGood: verifiedAt };
+}

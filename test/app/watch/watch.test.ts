@@ -22,6 +22,7 @@ import { createMemoryStore } from '../../support/memory-store.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { aRun } from '../../contract/store-fixtures.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
 const HEALTHY = observationOf({ members: three({}) });
@@ -307,5 +308,26 @@ test.each([
     for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
     expect(asked).toBe(most);
     await watch.stop();
+  },
+);
+
+test.each(['mitigate', 'resolve'])(
+  'the same trouble right after a recovery and "%s" is said again, once',
+  async (kind) => {
+    const bench = createBench();
+    const { store, deps } = bench;
+    bench.seen = downgradedAll();
+    await bench.look();
+    await bench.look();
+    const { id } = (await store.findOpenIncident(CLUSTER.name))!;
+    const moment = { at: deps.clock.nowMs(), by: 'lockstep' };
+    await store.changeIncident({ incident: id, change: { kind, summary: null }, moment });
+    // On a person's word alone it is the trouble that they know of.
+    for (let look = 0; look < 3; look += 1) await bench.look();
+    expect(await store.findIncident(id)).toMatchObject({ reopens: 0 });
+    const run = { ...aRun(), state: 'succeeded', endedAt: deps.clock.nowMs(), steps: [] };
+    store.listRuns = async () => [run];
+    for (let look = 0; look < 5; look += 1) await bench.look();
+    expect(await store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
   },
 );
