@@ -1,10 +1,10 @@
 /** The exact commands that a person types on the members, with what they do. */
 import { assertNever } from '../domain/base/assert-never.ts';
 import { MARKER_PATH } from '../domain/diagnose/held.ts';
-import { deadlineWords } from './markers.ts';
 import type { ByHand, Refresh, Statement } from '../domain/says/by-hand.ts';
 import { START, START_AGAIN } from './findings/commands.ts';
 import { listAll } from './grammar.ts';
+import { shortTime } from './cards/values.ts';
 
 export function byHandWords(does: ByHand): string {
   switch (does.of) {
@@ -21,7 +21,7 @@ export function byHandWords(does: ByHand): string {
     case 'start':
       return `Start LXD on ${listAll(does.members)}${together(does.members)}: ${does.isReset ? START_AGAIN : START}`;
     case 'end-other-run':
-      return `On ${does.installation}: /lxd wait ${does.run}, or /lxd abort ${does.run}; or wait until ${deadlineWords(does.until)}, as ${MARKER_PATH} there says. If that host is gone for good: /lxd recover ${does.cluster} --take-over`;
+      return `On ${does.installation}: /lxd wait ${does.run}, or /lxd abort ${does.run}; or wait until ${shortTime(does.until)}, as ${MARKER_PATH} there says. If that host is gone for good: /lxd recover ${does.cluster} --take-over`;
     default:
       return assertNever(does);
   }

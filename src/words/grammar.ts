@@ -69,9 +69,8 @@ export function lowered(title: string): string {
 /** As many whole sentences as so many characters take; where not even one does, its beginning and an ellipsis. */
 export function shortened(text: string, most: number): string {
   if (text.length <= most) return text;
-  const sentences = sentencesOf(text);
   let kept = '';
-  for (const sentence of sentences) {
+  for (const sentence of sentencesOf(text)) {
     const more = kept === '' ? sentence : `${kept} ${sentence}`;
     if (more.length > most) break;
     kept = more;

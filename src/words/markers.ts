@@ -1,13 +1,9 @@
 /** Who has the members, as their markers say it. */
 import type { MarkerFacts } from '../domain/facts/observation.ts';
 import { listOf } from './grammar.ts';
+import { shortTime } from './cards/values.ts';
 
 type Held = Extract<MarkerFacts, { readonly kind: 'held' }>;
-
-/** `2026-11-23 10:50:00 UTC`. */
-export function deadlineWords(until: number): string {
-  return `${new Date(until).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
-}
 
 /** One sentence per holder: which installation, run, who asked, until when. Every word of it was checked when it was read. */
 export function holderWords(markers: readonly Held[]): string {
@@ -16,5 +12,5 @@ export function holderWords(markers: readonly Held[]): string {
     ({ installation, run, by }) => `installation ${installation} for its run ${run} (asked for by ${by})`,
   );
   const until = Math.max(...markers.map((one) => one.until));
-  return `${listOf(words)} until ${deadlineWords(until)}`;
+  return `${listOf(words)} until ${shortTime(until)}`;
 }

@@ -49,7 +49,7 @@ test('the plan says who holds the cluster, since and until when, what that run p
   const { run } = only(lines, 'plan');
   const card = JSON.stringify(lines.map(({ message }) => message));
   expect(card).toContain(
-    'ops2-bb holds m1, m2, m3 since 2026-11-23 09:00:00 UTC until 2026-11-23 12:00:00 UTC, for its run r999zzz',
+    'ops2-bb holds m1, m2, m3 since 2026-11-23 09:00:00Z until 2026-11-23 12:00:00Z, for its run r999zzz',
   );
   expect(card).toContain('That run had planned stop-patch-start. Found of it: a backup on m1, m2, m3.');
   expect(card).toContain('cluster.healing_threshold back to 300 s');

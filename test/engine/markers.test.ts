@@ -61,7 +61,7 @@ describe('the markers of a run', () => {
     rig.world.blindLook = 'unknown';
     const paused = await rig.runner.start(RUN);
     expect(paused.state).toBe('paused');
-    expect(whyOf(paused)).toMatch(/kept out until 20\d\d-\d\d-\d\d \d\d:\d\d:\d\d UTC/);
+    expect(whyOf(paused)).toMatch(/kept out until 20\d\d-\d\d-\d\d \d\d:\d\d:\d\dZ/);
     expect(heldBy(rig)).toHaveLength(3);
     for (const name of ['m1', 'm2', 'm3']) holdElsewhere(rig, name, HOUR_MS);
     const sent = rig.world.sent.length;

@@ -45,7 +45,7 @@ describe.each(['data-busy', 'data-full'] as const)('the store says %s', (code) =
     const rig = await aRig();
     await rig.restart({ store: refusing(rig, code, 60_000) }).start(RUN);
     expect(rig.told).toEqual([
-      expect.stringMatching(/cannot write to its own database since .* UTC\. Held\.$/),
+      expect.stringMatching(/cannot write to its own database since .*Z\. Held\.$/),
       expect.stringMatching(/can write to its own database again, after \d+ s\.$/),
     ]);
   });

@@ -32,7 +32,7 @@ describe('it waits for a person', () => {
   test('three days later', async () => {
     const rig = await killed();
     rig.time.advance(3 * 86_400_000);
-    await expectPaused(rig, (await rig.restart().reconcile())[0], /^Lockstep was down for too long: .* until .* UTC/);
+    await expectPaused(rig, (await rig.restart().reconcile())[0], /^Lockstep was down for too long: .* until .*Z/);
   });
 
   test('outside of the change window', async () => {

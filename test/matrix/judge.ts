@@ -52,8 +52,8 @@ interface Claim {
 
 const CLAIMS: readonly Claim[] = [
   {
-    pattern: /(\S+) on (\S+) is (failed|unknown|started|pending):/g,
-    isTrue: ([, id, member, state], run) =>
+    pattern: /" (?:failed )?on (\S+)(?: is (unknown|started|pending))? \((\S+)\):/g,
+    isTrue: ([, member, state = 'failed', id], run) =>
       run.steps.some((step) => step.id === id && step.member === member && step.state === state),
   },
   {

@@ -150,7 +150,7 @@ async function comeToRest(stage: Stage, one: MatrixCase): Promise<Rest> {
 
 /** The same pause again and again is where it ends. */
 function goesRound(pauses: readonly string[]): boolean {
-  const last = pauses.slice(-SAME_PAUSES).map((text) => text.replaceAll(/\d{4}-\S+ \S+ UTC/g, ''));
+  const last = pauses.slice(-SAME_PAUSES).map((text) => text.replaceAll(/\d{4}-\S+ \S+Z/g, ''));
   return pauses.length > MOST_PAUSES || (last.length === SAME_PAUSES && new Set(last).size === 1);
 }
 

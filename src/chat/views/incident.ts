@@ -112,7 +112,7 @@ function ownersNote({ incident, now }: IncidentView): Block {
   const { lead, severity, opened, summary, id } = incident;
   const parts = [
     summary,
-    lead === null ? null : INCIDENT_CARD.onIt(lead),
+    lead === null ? null : INCIDENT_CARD.lead(lead, incident),
     `${severity}, since ${clockTime(opened.at, now)}`,
     id,
   ];

@@ -44,8 +44,8 @@ function rowOf(
 ): readonly string[] {
   const [first] = group;
   if (first === undefined) return [];
-  const sign = first.reachable ? DAEMON_SIGN[first.phase] : '? no answer';
-  return [groupWords(group, all), sign, countsOf(first), ...(differ ? [releaseWord(first)] : [])];
+  if (!first.reachable) return [groupWords(group, all), '? no answer'];
+  return [groupWords(group, all), DAEMON_SIGN[first.phase], countsOf(first), ...(differ ? [releaseWord(first)] : [])];
 }
 
 function stateOf({ reachable, phase }: MemberAssessment): DaemonWord | 'silent' {

@@ -92,7 +92,7 @@ export function planMessage(view: PlanView): Message {
       heading(title),
       ...loudWords(plan),
       ...approvalBlocks(view),
-      text(askedWords(view.requestedBy, view.reason)),
+      ...(run === null ? [] : [text(askedWords(view.requestedBy, view.reason))]),
       fields([...startFields(plan), ...briefOf(plan, view.upgrade)]),
       ...(run === null ? [nextCommand(askedFor(plan))] : [note(`${run} · ${plan.strategy}`)]),
     ],

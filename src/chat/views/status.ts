@@ -11,7 +11,7 @@ import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { History } from '../../domain/watch/history.ts';
 import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
 import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
-import { shortened, plural, listAll } from '../../words/grammar.ts';
+import { shortened, plural } from '../../words/grammar.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
@@ -19,7 +19,7 @@ import { describeDuration } from '../../words/spans.ts';
 import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
 import { historyBlocks } from './history.ts';
 import { memberRows } from './members.ts';
-import { earlierWords, STATUS_CARD } from '../../words/cards/status.ts';
+import { earlierWords, STATUS_CARD, askingWords } from '../../words/cards/status.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -77,14 +77,7 @@ export function askingMessage(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
 ): Message {
-  const named = (answered: boolean | null): string =>
-    listAll(members.filter((each) => each.answered === answered).map(({ name }) => name));
-  const said = [
-    named(true) === '' ? '' : `${named(true)} answered`,
-    named(false) === '' ? '' : `${named(false)} did not`,
-    named(null) === '' ? '' : `waiting for ${named(null)}`,
-  ].filter((words) => words !== '');
-  return message(`${cluster}: asking ${plural(members.length, 'member')}… ${said.join(', ')}`, 'neutral', []);
+  return message(askingWords(cluster, members), 'neutral', []);
 }
 
 /** What such a card says once the answer stands elsewhere. */

@@ -10,7 +10,7 @@ export const INCIDENT_CARD = {
   mitigated: (incident: Incident) => `in step again, ${lastedWords(incident)}`,
   resolved: (incident: Incident) => `resolved, ${lastedWords(incident)}`,
   nobodyOnIt: (what: string) => `${what}. Nobody on it yet`,
-  onIt: (lead: string) => `${lead} is on it`,
+  lead: (lead: string, { state }: Incident) => (state === 'resolved' ? `led by ${lead}` : `${lead} is on it`),
   none: () => 'There has been no incident yet.',
 } as const;
 

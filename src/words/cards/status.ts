@@ -1,7 +1,7 @@
 /** How a cluster stands and stood: status, explanation, watch, and the page of the app. */
 import { availabilityOf, type History } from '../../domain/watch/history.ts';
 import { describeDuration } from '../spans.ts';
-import { plural } from '../grammar.ts';
+import { plural, listAll } from '../grammar.ts';
 
 export function availabilityWords(history: History): string {
   const { inStepMs, outMs, unknownMs } = history;
@@ -45,3 +45,20 @@ export const HOME_PAGE = {
   waits: () => 'Waits for approval',
   notLookedAt: () => ': not looked at yet',
 } as const;
+
+/** `answered`: null while that member is waited for. */
+export function askingWords(
+  cluster: string,
+  members: readonly { readonly name: string; readonly answered: boolean | null }[],
+): string {
+  const those = (answered: boolean | null, words: (names: string) => string): readonly string[] => {
+    const names = members.filter((each) => each.answered === answered).map(({ name }) => name);
+    return names.length === 0 ? [] : [words(listAll(names))];
+  };
+  const said = [
+    ...those(true, (names) => `${names} answered`),
+    ...those(false, (names) => `${names} did not`),
+    ...those(null, (names) => `waiting for ${names}`),
+  ];
+  return `${cluster}: asking ${plural(members.length, 'member')}… ${said.join(', ')}`;
+}

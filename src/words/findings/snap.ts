@@ -90,7 +90,7 @@ export const SNAP_WORDS: WordsOf<Kind> = {
   'auto-refresh-not-held': ({ members, says }) => {
     const who = listOf(members);
     if (says.of === 'for-now') {
-      const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+      const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')}Z`;
       return {
         title: `Refreshes of LXD on ${who} are held only until ${end}`,
         cause:

@@ -1,6 +1,6 @@
 /** Whom a plan takes the cluster over from. */
-import { deadlineWords } from '../markers.ts';
 import type { TakenOver, TraceCode } from '../../domain/plan/take-over.ts';
+import { shortTime } from '../cards/values.ts';
 
 const TRACES: Readonly<Record<TraceCode, string>> = {
   backup: 'a backup',
@@ -12,13 +12,13 @@ const TRACES: Readonly<Record<TraceCode, string>> = {
 /** Who, since and until when; what it had planned; what is found of it; what becomes of it. */
 export function takeOverWords(holder: TakenOver): string {
   const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
-  const from = since === null ? '' : ` since ${deadlineWords(since)}`;
+  const from = since === null ? '' : ` since ${shortTime(since)}`;
   // A plan from before has them in words.
   const found = traces.map((one) =>
     typeof one === 'string' ? one : `${TRACES[one.what]} on ${one.members.join(', ')}`,
   );
   return [
-    `${installation} holds ${members.join(', ')}${from} until ${deadlineWords(until)}, for its run ${run} (asked for by ${by}).`,
+    `${installation} holds ${members.join(', ')}${from} until ${shortTime(until)}, for its run ${run} (asked for by ${by}).`,
     planned === null ? 'What that run had planned is not known.' : `That run had planned ${planned}.`,
     `Found of it: ${found.length === 0 ? 'nothing' : found.join('; ')}.`,
     ...(healingS === null

@@ -1,6 +1,5 @@
 /** What is told of a run: each thing a sentence or two, read one after the other. */
 import { MARKER_PATH } from '../../domain/diagnose/held.ts';
-import { deadlineWords } from '../markers.ts';
 import { describeDuration, momentWords } from '../spans.ts';
 import { saysOf } from '../../domain/timeline/older-texts.ts';
 import { healingByHand } from '../by-hand.ts';
@@ -13,6 +12,7 @@ import { changedWords } from '../changed.ts';
 import { laterWords } from '../later.ts';
 import { startedWords, unmetWords } from './end.ts';
 import { stepWords } from './step.ts';
+import { shortTime } from '../cards/values.ts';
 
 export function runWords(says: readonly RunSays[]): string {
   return says.map((one) => (isWay(one) ? `Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
@@ -165,7 +165,7 @@ const WORDS: WordsFor<SentenceCode> = {
   'often-stopped': ({ times }) =>
     `Lockstep stopped ${times} times in the middle of it and does not take it up by itself again.`,
   'long-down': ({ until }) =>
-    `Lockstep was down for too long: the members were this run's until ${deadlineWords(until)}, and may have changed since.`,
+    `Lockstep was down for too long: the members were this run's until ${shortTime(until)}, and may have changed since.`,
   'unknown-traces': ({ id, member }) =>
     `${member} has the traces of ${id}, which was never sent as far as this data directory knows: it is an earlier copy.`,
   'earlier-copy': ({ problem }) => `This data directory may be an earlier copy. ${problem}`,
@@ -192,7 +192,7 @@ const WORDS: WordsFor<SentenceCode> = {
 
   'held-by': ({ member, installation, run, by, until }) =>
     `${member} is held by the Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
-    `(asked for by ${by ?? '?'}) until ${until === null ? 'an unknown time' : deadlineWords(until)}: the file ${MARKER_PATH} there says so. ` +
+    `(asked for by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}: the file ${MARKER_PATH} there says so. ` +
     'Finish or abort that run, or wait until then; if that host is gone for good, "recover" with --take-over.',
   'no-marker': ({ member }) =>
     `On ${member} something lies in the marker's place that is no marker. Find out who put it there, then: sudo rm ${MARKER_PATH}`,
@@ -205,7 +205,7 @@ const WORDS: WordsFor<SentenceCode> = {
   'taken-over': ({ members, wasApproved }) =>
     `Took over from another Lockstep ${wasApproved ? 'as it was approved' : 'whose deadline had passed'}: ${members.join(', ')}.`,
   'others-kept-out': ({ until }) =>
-    `Other Lockstep installations are kept out until ${deadlineWords(until)}; after that they may take the cluster over.`,
+    `Other Lockstep installations are kept out until ${shortTime(until)}; after that they may take the cluster over.`,
 
   'patch-gone': ({ run, member }) => `No patch file of ${run} is left on ${member}.`,
   'patch-unsure': ({ run, member, why }) =>

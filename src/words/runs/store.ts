@@ -1,10 +1,10 @@
 /** What the threads of a run hear while Lockstep cannot write into its own database. */
-import { deadlineWords } from '../markers.ts';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { Problem } from '../../domain/base/problem.ts';
+import { shortTime } from '../cards/values.ts';
 
 export function storeStuckWords(run: RunId, since: number, { text }: Problem): string {
-  return `${run} waits: Lockstep cannot write to its own database since ${deadlineWords(since)}. ${text}`;
+  return `${run} waits: Lockstep cannot write to its own database since ${shortTime(since)}. ${text}`;
 }
 
 export function storeBackWords(run: RunId, seconds: number): string {

@@ -87,7 +87,7 @@ describe('what snapd may do next', () => {
   test('a hold that ends soon is no hold for the next days; one that ends late is', () => {
     const spec = withFacts({ snap: { ...snap, held: true, heldUntil: NOW + HOUR } });
     expect(summaryOf(spec)).toEqual(['info auto-refresh-not-held m2']);
-    expect(findingOf(spec, 'auto-refresh-not-held').title).toContain('held only until 2026-11-23 05:40 UTC');
+    expect(findingOf(spec, 'auto-refresh-not-held').title).toContain('held only until 2026-11-23 05:40Z');
     expect(kindsOf(withFacts({ snap: { ...snap, held: true, heldUntil: NOW + 900 * HOUR } }))).toEqual(['in-step']);
   });
 

@@ -171,7 +171,7 @@ describe('markers of another installation', () => {
 
   test('of one run are told once, until the last of their deadlines', () => {
     expect(words(marker('r1', 12), marker('r1', 14), marker('r1', 13))).toBe(
-      'Another Lockstep works on m1, m2 and m3: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 14:00:00 UTC',
+      'Another Lockstep works on m1, m2 and m3: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 14:00:00Z',
     );
   });
 
@@ -189,7 +189,7 @@ describe('markers of another installation', () => {
     expect(findingOf({ members }, 'held-elsewhere').evidence).toMatchObject([
       {
         member: 'm2',
-        text: 'marker: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 12:00:00 UTC',
+        text: 'marker: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 12:00:00Z',
       },
     ]);
   });

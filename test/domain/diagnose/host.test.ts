@@ -49,7 +49,7 @@ describe('host', () => {
     const marker = { ...held, until: Date.UTC(2026, 10, 23, 12) };
     expect(summaryOf(withFacts({ marker }))).toEqual(['warning held-elsewhere m2']);
     expect(findingOf(withFacts({ marker }), 'held-elsewhere').title).toContain(
-      'installation ops2-bb for its run r999zzz (asked for by bob) until 2026-11-23 12:00:00 UTC',
+      'installation ops2-bb for its run r999zzz (asked for by bob) until 2026-11-23 12:00:00Z',
     );
     expect(kindsOf(withFacts({ marker: { ...marker, isOurs: true } }))).toEqual(['in-step']);
     expect(kindsOf(withFacts({ marker: { ...marker, isOver: true } }))).toEqual(['in-step']);
