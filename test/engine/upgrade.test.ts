@@ -84,3 +84,13 @@ test('an abort under way leaves every store open', async () => {
   expect((await rig.runner.start(RUN)).state).toBe('aborted');
   expect([installs(rig), closedOn(rig)]).toEqual([[], []]);
 });
+
+test('killed before it tidies up, the next process does that without waiting for the limit of the step', async () => {
+  const rig = await anUpgrade();
+  const { steps } = (await rig.store.findRun(RUN))!;
+  await rig.startAndDieAt('after-intent', steps.findIndex(({ id }) => id.endsWith('tidy-upgrade')) + 1);
+  const killedAt = rig.time.clock.nowMs();
+  const [run] = await rig.restart().reconcile();
+  expect([run?.state, closedOn(rig)]).toEqual(['succeeded', []]);
+  expect(rig.time.clock.nowMs() - killedAt).toBeLessThan(120_000);
+});

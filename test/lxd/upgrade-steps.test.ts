@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import type { StepCall } from '../../src/domain/plan/plan.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+import { compileStep } from '../../src/lxd/compile.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';
@@ -211,6 +212,20 @@ describe('tidying up', () => {
     expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
     expect(lookAt(root, TIDY)).toBe('done');
     expect(runStep(root, TIDY)).toMatchObject({ status: 'already' });
+  });
+
+  test('sent twice at once, it is done once', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.put('tidy', compileStep({ call: { ...TIDY, waitS: 30 }, timeoutMs: 60_000 }));
+    const { stdout } = root.run('sh "$LOCKSTEP_ROOT/tidy" & sh "$LOCKSTEP_ROOT/tidy"; wait');
+    expect(
+      stdout
+        .toString()
+        .match(/\b(done|already)\b/g)
+        ?.toSorted(),
+    ).toEqual(['already', 'done']);
+    expect(root.calls().filter((call) => call.startsWith('snap unset'))).toHaveLength(1);
   });
 
   test('leaves a member that serves beside a higher one to its timer: LXD would refresh itself at once', () => {

@@ -14,7 +14,8 @@ type Call = CallOf<'tidy-upgrade'>;
 export const tidyUpgrade: Verb<Call> = {
   effect: 'idempotent',
   timeoutMs: (call) => waitedMs(call) + SNAPD_MS,
-  believedEarly: true,
+  /** By the lock on the folder: the second finds it gone. */
+  joins: true,
   text,
   look,
 };
@@ -25,10 +26,15 @@ const SNAPD_MS = 120_000;
 function text({ revision, waitS }: Call): Body {
   return {
     uses: ['state', 'ready', 'sql'],
-    body: `${snapState(revision)}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] || already
-tidy_up ${waitText(waitS)}
-rm -rf "$G" || failed reason=remove
-finish_done \${left# }
+    body: `${snapState(revision)}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] && {
+  flock -w ${waitText(waitS)} 9 || waiting reason=tidying
+  [ -d "$G" ] || already
+  tidy_up ${waitText(waitS)}
+  rm -rf "$G" || failed reason=remove
+  finish_done \${left# }
+} 9<"$G"
+[ -d "$G" ] || already
+failed reason=remove
 `,
   };
 }

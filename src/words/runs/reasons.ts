@@ -22,6 +22,7 @@ const WORDS: Readonly<Record<string, string>> = {
   held: 'another Lockstep installation holds the member',
   link: 'a file could not be put in its place without overwriting another',
   listing: 'the files of the database could not be listed',
+  tidying: 'an earlier attempt is still at work on the staged files',
   locked: 'somebody else held the lock of the marker',
   instances: 'fewer instances run than before the new LXD came',
   lxcfs: 'LXCFS ended together with LXD; containers may have lost their view of memory and load',
