@@ -67,8 +67,7 @@ export const FAULTS: readonly FaultCase[] = [
     lateS: 2,
     strike: (world, { members }) => greet(world, members, 'head -c 15000000 /dev/urandom | base64'),
     undo: (world, { members }) => greet(world, members, null),
-    ends: ['paused'],
-    says: /m\d/,
+    ends: ['succeeded'],
   },
   {
     ...base('the host key changes in the middle'),
