@@ -79,9 +79,10 @@ describe('the log has the first word', () => {
     expect(planned).toMatch(way);
   });
 
-  test('in a crash loop of all, a start under which the leader ended is no cause of its own', () => {
-    const ended =
-      'Failed to initialize global database: failed to ensure schema: Failed to begin transaction: call exec-sql (budget 9.999982136s): receive: header: EOF';
+  test.each([
+    'Failed to initialize global database: failed to ensure schema: Failed to begin transaction: call exec-sql (budget 9.999982136s): receive: header: EOF',
+    'Failed to initialize global database: Failed to set page cache size: failed to open database: call open (budget 9.956389004s): receive: header: EOF',
+  ])('in a crash loop of all, a start under which the leader ended is no cause of its own: %s', (ended) => {
     const behind = looping(...failed(12, BEHIND));
     const members = three(
       { build: '5.0.1', ...behind },
