@@ -5,13 +5,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
+import { performance, monitorEventLoopDelay } from 'node:perf_hooks';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
 import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { aDraft, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { describeRatio, describeSeries, median, type Series } from './stats.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const RUNS = 1_000;
 const ENTRIES = 100_000;
@@ -20,6 +21,8 @@ const ROUNDS = 15;
 const APPENDS = 200;
 const READS = 25;
 const OPEN_LIMIT_MS = 1_000;
+const LOCKED_MS = 3_000;
+const STALL_LIMIT_MS = 200;
 const PAGE_LIMIT_MS = 100;
 /** A durable append may take this many times as long as the plain insert: 1 / 0.7. */
 const APPEND_LIMIT = 1 / 0.7;
@@ -121,7 +124,24 @@ async function report({ store, opened, directory }: Bench): Promise<boolean> {
   say(describeSeries(raw));
   const ratio = describeRatio('append / plain insert (0.70 of its speed)', ours, raw, APPEND_LIMIT);
   say(`${ratio.text}   = ${(median(raw.ms) / median(ours.ms)).toFixed(2)} of its speed`);
-  return within.every(Boolean) && ratio.met;
+  const stallMs = await timeStall(store, directory);
+  say(
+    `longest stall of the event loop while a commit waits ${LOCKED_MS} ms for the lock: ${stallMs.toFixed(0)} ms   (at most ${STALL_LIMIT_MS} ms)`,
+  );
+  return within.every(Boolean) && ratio.met && stallMs <= STALL_LIMIT_MS;
+}
+
+/** Another connection holds the write lock, as a backup does. */
+async function timeStall(store: SqliteStore, directory: string): Promise<number> {
+  const other = openDatabase(join(directory, 'data', 'lockstep.db'));
+  const delay = monitorEventLoopDelay({ resolution: 1 });
+  other.exec('BEGIN IMMEDIATE');
+  delay.enable();
+  // It measures between its own turns, so it needs one before.
+  await sleep(10);
+  await Promise.all([store.setMeta('bench', 'waited'), sleep(LOCKED_MS).then(() => other.close())]);
+  delay.disable();
+  return delay.max / 1e6;
 }
 
 /** In turns, so that both meet the same machine. */
