@@ -28,8 +28,14 @@ const WARM_UP = 2;
 /** A trend needs a few samples, however slow the machine is. */
 const LEAST_ROUNDS = WARM_UP + 3;
 /** A round is about ten days, and each has a restart, so that one thing left behind by it is a tenth a day. */
-const MOST_DESCRIPTORS = 0.05;
-const MOST_MB = 0.1;
+const MOST_DESCRIPTORS: Growth = { perDay: 0.05, noise: 8 };
+const MOST_MB: Growth = { perDay: 0.02, noise: 2 };
+
+interface Growth {
+  readonly perDay: number;
+  /** So much in all is no trend: kept connections come and go, and a short soak has few samples. */
+  readonly noise: number;
+}
 
 /** Those that begin with a cluster out of step, and need no run before them. */
 const TROUBLES = SITUATIONS.filter(({ strategy }) => !['rollback', 'planned-downgrade', 'upgrade'].includes(strategy));
@@ -156,11 +162,12 @@ async function judge(world: SoakWorld, told: Told): Promise<readonly Check[]> {
   ];
 }
 
-function grown(name: string, unit: string, { sizes }: Told, of: (size: Size) => number, most: number): Check {
+function grown(name: string, unit: string, { sizes }: Told, of: (size: Size) => number, limit: Growth): Check {
   const judged = sizes.slice(WARM_UP);
   const perDay = growthPerDay(judged.map((size) => ({ day: size.day, value: of(size) })));
+  const most = Math.max(limit.perDay, limit.noise / ((judged.at(-1)?.day ?? 0) - (judged[0]?.day ?? 0)));
   const [first, last] = [judged[0], judged.at(-1)].map((size) => (size === undefined ? '?' : of(size).toFixed(1)));
-  const words = `${first}${unit} at the start, ${last}${unit} at the end; grew by ${perDay.toFixed(3)}${unit} a simulated day (at most ${most})`;
+  const words = `${first}${unit} at the start, ${last}${unit} at the end; grew by ${perDay.toFixed(3)}${unit} a simulated day (at most ${most.toFixed(3)})`;
   return { name, words, isMet: judged.length > 1 && perDay <= most };
 }
 
