@@ -33,7 +33,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
   report: { needs: [], run: async () => (await import('./report-bench.ts')).benchReport() },
   chat: { needs: [], run: async () => (await import('./chat-bench.ts')).benchChat() },
-  flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 1) },
+  flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 5) },
   recovery: {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 5),

@@ -2,44 +2,68 @@
  * A recovery while a whole channel asks `status`: 130 people with ten commands each, as many as one person gets in a minute. Each run has a
  * rehearsal and a Lockstep of its own, quiet and flooded in turn. Exits 1 when the flood makes the run longer than the limit.
  */
-import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
-import { realClock } from '../support/ssh/system.ts';
 import { beginRun } from './chat/drops.ts';
 import { openStage, type Stage } from './chat/stage.ts';
 import { describeRatio, describeSeries, type Series } from './stats.ts';
+import { entriesNow } from '../soak/entries.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const PEOPLE = 130;
 const EACH = 10;
 const LIMIT = 1.2;
 const RUN_MS = 600_000;
 
+/** A run ends at the second heartbeat after its steps, 10 to 20 s later: the rounds begin at all points between two of them. */
+const HEARTBEAT_MS = 10_000;
+
+interface Took {
+  readonly untilStartMs: number;
+  readonly runMs: number;
+}
+
 export async function benchFlood(rounds: number): Promise<boolean> {
-  const quiet: number[] = [];
-  const flooded: number[] = [];
+  const quiet: Took[] = [];
+  const flooded: Took[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    quiet.push(await measure(0));
-    flooded.push(await measure(PEOPLE));
+    process.stderr.write(`round ${round + 1} of ${rounds}\n`);
+    const afterMs = (round * HEARTBEAT_MS) / rounds;
+    quiet.push(await measure(0, afterMs));
+    flooded.push(await measure(PEOPLE, afterMs));
   }
-  const before: Series = { name: 'a run while nobody asks', ms: quiet };
-  const after: Series = { name: `a run while ${PEOPLE * EACH} "status" come from one channel`, ms: flooded };
+  const series = (name: string, all: readonly Took[], of: keyof Took): Series => ({
+    name,
+    ms: all.map((took) => took[of]),
+  });
+  const before = series('a run while nobody asks', quiet, 'runMs');
+  const after = series(`a run while ${PEOPLE * EACH} "status" come`, flooded, 'runMs');
   const ratio = describeRatio('flooded / quiet', after, before, LIMIT);
-  process.stdout.write(`\n${[describeSeries(before), describeSeries(after), ratio.text].join('\n')}\n`);
+  const starts = [
+    series('approval to start, quiet', quiet, 'untilStartMs'),
+    series('approval to start, flooded', flooded, 'untilStartMs'),
+  ];
+  const lines = [
+    describeSeries(before),
+    describeSeries(after),
+    ratio.text,
+    'not judged',
+    ...starts.map(describeSeries),
+  ];
+  process.stdout.write(`\n${lines.join('\n')}\n`);
   return ratio.met;
 }
 
-async function measure(people: number): Promise<number> {
+async function measure(people: number, afterMs: number): Promise<Took> {
   const cleanup: Cleanup = [];
   try {
     const stage = await openStage(cleanup, { deliveries: 1 });
+    await sleep(afterMs);
     await beginRun(stage);
     const asked = flood(stage, people);
-    await stage.lockstep.until(() => stage.lockstep.count('discord', 'handled') > 0, 'the approval', RUN_MS);
-    await stage.lockstep.settle(RUN_MS);
+    const took = await untilEnded(stage);
     const lost = (await asked).filter((kind) => kind === 'failed').length;
     if (lost > 0) process.stdout.write(`  ${lost} of ${people * EACH} commands had no first answer in time\n`);
-    await stage.lockstep.stop();
-    return await durationOf(stage);
+    return took;
   } finally {
     await closeAll(cleanup);
   }
@@ -55,16 +79,15 @@ function flood({ slack }: Stage, people: number): Promise<readonly string[]> {
   return Promise.all(all.map(async (ack) => (await ack).kind));
 }
 
-/** From the store: what Lockstep itself took, without what the chat's own rates add to its cards. */
-async function durationOf({ dataDir }: Stage): Promise<number> {
-  const opened = openStore({ dataDir, command: 'bench', clock: realClock });
-  if (!opened.ok) throw new Error(opened.error.text);
-  try {
-    const [run] = await opened.value.listRuns({});
-    if (run?.state !== 'succeeded' || run.startedAt === null || run.endedAt === null)
-      throw new Error(`the run is ${run?.state ?? 'gone'}`);
-    return run.endedAt - run.startedAt;
-  } finally {
-    await opened.value.close();
+/** From the timeline: what Lockstep itself took, without what the chat's own rates add to its cards. */
+async function untilEnded({ dataDir }: Stage): Promise<Took> {
+  for (const until = Date.now() + RUN_MS; Date.now() < until; await sleep(500)) {
+    const entries = entriesNow(dataDir);
+    const [approved, started, verified] = ['approval-given', 'run-started', 'verified'].map(
+      (wanted) => entries.find(({ kind }) => kind === wanted)?.happenedAt,
+    );
+    if (approved !== undefined && started !== undefined && verified !== undefined)
+      return { untilStartMs: started - approved, runMs: verified - started };
   }
+  throw new Error(`the run was not verified within ${RUN_MS / 1000} s`);
 }
