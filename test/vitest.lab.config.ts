@@ -8,7 +8,8 @@ export default defineConfig({
     include: ['test/lab/**/*.lab.test.ts'],
     globalSetup: ['test/lab/support/build.ts'],
     maxWorkers: 2,
-    testTimeout: 240_000,
+    // For what hangs. The slowest takes 200 s, most of it waiting for a member to count as dead.
+    testTimeout: 600_000,
     hookTimeout: 240_000,
   },
 });

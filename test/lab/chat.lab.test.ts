@@ -11,13 +11,13 @@ const cleanup: Cleanup = [];
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(() => closeAll(cleanup));
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 test.each([['slack'], ['discord']] as const)('asked for on %s, approved on the other platform', async (asked) => {
   await lab.scenario('downgraded-all');

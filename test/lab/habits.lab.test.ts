@@ -14,13 +14,13 @@ let lab: Lab;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 test('a crash loop with a new LXCFS at each start is healed, looked at without a panic, and ends as succeeded', async () => {
   await lab.scenario('downgraded-all');

@@ -12,13 +12,13 @@ let lab: Lab;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 async function place(seconds: number): Promise<void> {
   const line = `"lockstep-marker 1 elsewhere-1 r999999 $(($(date +%s) + ${seconds})) 1000 slack:U01CAROL"`;
@@ -27,7 +27,7 @@ async function place(seconds: number): Promise<void> {
   }
 }
 
-test('a held cluster is refused by name, and taken over after the deadline', { timeout: 180_000 }, async () => {
+test('a held cluster is refused by name, and taken over after the deadline', async () => {
   await lab.scenario('downgraded-all');
   const data = newDirectory();
   const say = (as: string, ...commands: readonly string[]): ReturnType<typeof runConsole> =>

@@ -3,17 +3,17 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { rows, serving } from './state.ts';
-import { namespacesOf, tracesOf } from './support/traces.ts';
+import { expectNothingLeft } from './support/traces.ts';
 
 let lab: Lab;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 60_000);
+});
 
 afterAll(async () => {
   await lab.down();
-}, 30_000);
+});
 
 describe('a lab that is up', () => {
   test('a member sees its own processes only', async () => {
@@ -61,7 +61,7 @@ describe('a lab that is up', () => {
     expect(await lab.instances('m3')).toEqual(['c3']);
     expect(await lab.lxcfsAlive('m3')).toBe(lxcfs);
     expect(await lab.impact('m3')).toEqual([]);
-  }, 30_000);
+  });
 
   test('a connection to the socket of a stopped daemon starts it', async () => {
     await lab.reset();
@@ -73,7 +73,7 @@ describe('a lab that is up', () => {
       const now = (await lab.sh('m3', 'cat /var/snap/lxd/common/lxd.pid')).stdout.trim();
       return now !== '' && now !== before && (await serving(lab, 'm3'));
     });
-  }, 30_000);
+  });
 
   test('a power cut leaves the disk and loses the processes', async () => {
     await lab.reset();
@@ -83,23 +83,18 @@ describe('a lab that is up', () => {
     await lab.powerOn('m2');
     await lab.waitUntil('m2 serves again', () => serving(lab, 'm2'));
     expect(await lab.must('m2', 'cat /var/snap/lxd/common/lxd/server.crt')).toBe(before);
-  }, 60_000);
+  });
 });
 
 // That every scenario reaches its state is shown by status.lab.test.ts, which looks at each of them through the console.
-test('a reset undoes the worst of them', { timeout: 120_000 }, async () => {
+test('a reset undoes the worst of them', async () => {
   await lab.scenario('schema-newer');
   await lab.reset();
   expect(await rows(lab, 'm1')).toEqual(['m1', 'm2', 'm3'].map((name) => ({ name, schema: 60, extensions: 318 })));
 });
 
-test('two labs side by side, and nothing of the second is left after its end', { timeout: 60_000 }, async () => {
-  const second = await startLab({ members: 1 });
-  const namespaces = namespacesOf(second.place);
-  expect(tracesOf(second.place, namespaces)).not.toEqual([]);
-  await second.down();
-  expect(tracesOf(second.place, namespaces)).toEqual([]);
-  await lab.reset();
+test('two labs side by side: nothing of the second is left after its end, also when the first boots just then', async () => {
+  await expectNothingLeft(await startLab({ members: 1 }), () => lab.powerCycle('m2'));
 });
 
 async function run(command: string, args: readonly string[]): Promise<string> {

@@ -191,7 +191,7 @@ export class Machines {
   }
 
   /** Poll until it is true; rejects with what was waited for when the time is over. */
-  async waitUntil(what: string, check: () => Promise<boolean>, seconds = 60): Promise<void> {
+  async waitUntil(what: string, check: () => Promise<boolean>, seconds = 120): Promise<void> {
     const end = Date.now() + seconds * 1000;
     while (!(await check())) {
       if (Date.now() > end) {

@@ -20,13 +20,13 @@ let lab: Lab;
 beforeAll(async () => {
   await fetchPair();
   lab = await startLab();
-}, 240_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 interface Wanted {
   readonly finding: string;
@@ -56,20 +56,20 @@ async function recover({ finding, line = '', strategy, to }: Wanted): Promise<vo
 /** Forward by hand, as whoever upgrades all members side by side. */
 async function upgradeAll(): Promise<void> {
   await lab.refresh(ALL, HIGHER);
-  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, ALL), 120);
-  await lab.waitUntil('all serve', () => allServing(lab, ALL), 120);
+  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, ALL));
+  await lab.waitUntil('all serve', () => allServing(lab, ALL));
   await lab.waitUntil('all are ONLINE', () => lxcList(lab, 'm1', ALL, 'ONLINE'));
 }
 
 async function downgradeAll(): Promise<void> {
   await withShortStops(lab, ALL, () => lab.refresh(ALL, LOWER));
-  await lab.waitUntil('all crash-loop', () => crashLooping(lab, ALL, BEHIND), 120);
+  await lab.waitUntil('all crash-loop', () => crashLooping(lab, ALL, BEHIND));
   await lab.clearImpact();
 }
 
 async function downgradeLast(): Promise<void> {
   await lab.refresh('m3', LOWER);
-  await lab.waitUntil('m3 crash-loops', () => crashLooping(lab, ['m3'], BEHIND), 120);
+  await lab.waitUntil('m3 crash-loops', () => crashLooping(lab, ['m3'], BEHIND));
   await lab.waitUntil('the refresh has ended', () => changesDone(lab, ['m3']));
 }
 

@@ -19,7 +19,7 @@ import {
   runUntilPlanned,
 } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
-import { namespacesOf, tracesOf } from './support/traces.ts';
+import { expectNothingLeft } from './support/traces.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 
@@ -28,13 +28,13 @@ let data: string;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 /** One process of Lockstep on this test's data directory. */
 function say(as: string, ...commands: readonly string[]): Promise<ConsoleEnd> {
@@ -110,7 +110,7 @@ describe('all members were downgraded', () => {
     expect(own.code).toBe(0);
 
     await lab.refresh(ALL, '502');
-    await lab.waitUntil('all serve on 502 again', () => allServing(lab, ALL), 120);
+    await lab.waitUntil('all serve on 502 again', () => allServing(lab, ALL));
     const ended = await runConsole({ config, data, as: 'bob', commands: ['approve'] });
     expect(lastRun(ended)).toMatchObject({ state: 'stale' });
     expect(lastRun(ended).steps.every(({ state }) => state === 'pending')).toBe(true);
@@ -173,9 +173,4 @@ describe('somebody serves', () => {
   });
 });
 
-test('nothing of the lab is left on this machine', async () => {
-  const namespaces = namespacesOf(lab.place);
-  expect(namespaces.size).toBeGreaterThan(0);
-  await lab.down();
-  await expect.poll(() => tracesOf(lab.place, namespaces), { timeout: 15_000 }).toEqual([]);
-});
+test('nothing of the lab is left on this machine', () => expectNothingLeft(lab));

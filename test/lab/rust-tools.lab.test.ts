@@ -17,13 +17,13 @@ let lab: Lab;
 
 beforeAll(async () => {
   lab = await startLab({ tools: await fetchRustTools() });
-}, 240_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 async function begin(scenario: ScenarioName): Promise<void> {
   await lab.scenario(scenario);

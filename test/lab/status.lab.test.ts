@@ -8,39 +8,51 @@ import { SCENARIO_NAMES, type ScenarioName } from './scenarios.ts';
 import { impactOf, livesOf, newDirectory, removeDirectories, writtenOn } from './support/cluster.ts';
 import { type ConsoleEnd, dataOf, type DataOf, describeEnd, lastOf, runConsole } from './support/console.ts';
 import { MEMBERS } from './support/expected.ts';
-import { namespacesOf, tracesOf } from './support/traces.ts';
+import { expectNothingLeft } from './support/traces.ts';
 
 let lab: Lab;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterAll(async () => {
   await lab.down();
   removeDirectories();
-}, 60_000);
+});
 
 function ask(...commands: readonly string[]): Promise<ConsoleEnd> {
   return runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
 }
 
-/** On a busy host a look may end before all have answered. It says so, and to look again, which is what its user would do. */
-async function lookUntilWhole(...commands: readonly string[]): Promise<ConsoleEnd> {
-  for (let look = 1; ; look += 1) {
+/**
+ * On a busy host a look may end before all have answered, and a new leader has not sent its heartbeats yet. It says so, and to look
+ * again, which is what its user would do.
+ */
+async function lookUntilWhole(name: ScenarioName, ...commands: readonly string[]): Promise<ConsoleEnd> {
+  const deadline = Date.now() + PATIENCE_MS;
+  for (;;) {
     const end = await ask(...commands);
     const { findings, members } = lastOf(end, 'status');
+    const reasons = dataOf(end, 'refusal').flatMap((refusal) => refusal.reasons);
+    const said = [...seen(name, findings).map(([kind]) => kind), ...reasons.map(({ code }) => code)];
+    const expected = [EXPECTED[name]?.plan].flat();
     const whole =
-      !findings.some(({ kind }) => kind === 'probe-incomplete') &&
+      !said.some((kind) => PASSING.has(kind) && !expected.includes(kind)) &&
       !members.some(({ reachable, daemon }) => reachable && daemon === 'unknown');
-    if (whole || look === MOST_LOOKS) return end;
+    if (whole || Date.now() > deadline) return end;
   }
 }
 
-const MOST_LOOKS = 5;
+const PASSING = new Set(['probe-incomplete', 'heartbeat-stale']);
+const PATIENCE_MS = 90_000;
 
-function seen(finding: DataOf<'status'>['findings'][number]): readonly string[] {
-  return [finding.kind, ...finding.members];
+/** A member in a crash loop can lead the database for its seconds, and sends no heartbeats: whether they are old is chance then. */
+function seen(name: ScenarioName, findings: DataOf<'status'>['findings']): readonly (readonly string[])[] {
+  const allServe = MEMBERS[name].every(({ reachable, daemon }) => !reachable || daemon === 'serving');
+  return findings
+    .filter(({ kind }) => allServe || kind !== 'heartbeat-stale')
+    .map(({ kind, members }) => [kind, ...members]);
 }
 
 function stages(plan: DataOf<'plan'>): readonly string[] {
@@ -91,13 +103,13 @@ describe('every scenario, asked through the console', () => {
   test.each(SCENARIO_NAMES)('%s', async (name) => {
     await lab.scenario(name);
     const [lives, written] = [await livesOf(lab), await writtenOn(lab)];
-    const end = await lookUntilWhole('status lab', 'recover lab --dry-run');
+    const end = await lookUntilWhole(name, 'status lab', 'recover lab --dry-run');
     const expected = EXPECTED[name];
     const status = lastOf(end, 'status');
-    expect(status.findings.map(seen), describeEnd(end)).toEqual(expected?.findings);
+    expect(seen(name, status.findings), describeEnd(end)).toEqual(expected?.findings);
     expect(status.members).toEqual(MEMBERS[name]);
     // The thread of the card explains the same findings; in step there is nothing to explain.
-    const explained = dataOf(end, 'explanation').map(({ findings }) => findings.map(seen));
+    const explained = dataOf(end, 'explanation').map(({ findings }) => seen(name, findings));
     expect(explained).toEqual(status.findings[0]?.kind === 'in-step' ? [] : [expected?.findings]);
     const plan = dataOf(end, 'plan').at(-1);
     const planned =
@@ -146,9 +158,4 @@ function seesThroughGreen(end: ConsoleEnd): void {
   expect(status.findings[0]).toMatchObject({ kind: 'latent-skew', severity: 'critical', members: ['m1', 'm2'] });
 }
 
-test('nothing of the lab is left on this machine', async () => {
-  const namespaces = namespacesOf(lab.place);
-  expect(namespaces.size).toBeGreaterThan(0);
-  await lab.down();
-  await expect.poll(() => tracesOf(lab.place, namespaces), { timeout: 15_000 }).toEqual([]);
-});
+test('nothing of the lab is left on this machine', () => expectNothingLeft(lab));

@@ -8,20 +8,20 @@ import { type Lab, startLab } from './lab.ts';
 import { newDirectory, removeDirectories, writeConfig, writtenOn } from './support/cluster.ts';
 import { type ConsoleEnd, describeEnd, lastOf, type Line, runConsole, startUntilSeen } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
-import { namespacesOf, tracesOf } from './support/traces.ts';
+import { expectNothingLeft } from './support/traces.ts';
 
 let lab: Lab;
 let data: string;
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(removeDirectories);
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 async function begin(...scenario: Parameters<Lab['scenario']>): Promise<void> {
   data = newDirectory();
@@ -193,9 +193,4 @@ describe('in the middle of a run', () => {
   });
 });
 
-test('nothing of the lab is left on this machine', async () => {
-  const namespaces = namespacesOf(lab.place);
-  expect(namespaces.size).toBeGreaterThan(0);
-  await lab.down();
-  await expect.poll(() => tracesOf(lab.place, namespaces), { timeout: 15_000 }).toEqual([]);
-});
+test('nothing of the lab is left on this machine', () => expectNothingLeft(lab));

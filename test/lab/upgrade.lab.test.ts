@@ -97,7 +97,7 @@ describe.each(LONG ? [3, 5] : [3])('%i members', (members) => {
     await expectOn(HIGHER, await runUntilPlanned(approved(`upgrade lab --to ${HIGHER}`)));
     expect(await livesOf(lab)).toEqual(lives);
     expect((await impactOf(lab)).filter((event) => !event.includes('daemon-killed'))).toEqual([]);
-  }, 600_000);
+  });
 });
 
 describe('what comes in between', () => {
@@ -146,7 +146,7 @@ describe('what comes in between', () => {
     expectInStep(accepted, REVISIONS[HIGHER].extensions);
     expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
     await expectTidy();
-  }, 600_000);
+  });
 
   test('a member dies between two activations: the run pauses, and goes on when it is back', async () => {
     await begin();
@@ -170,5 +170,5 @@ describe('what comes in between', () => {
     await expect.poll(findings, { timeout: 120_000 }).toEqual(['in-step']);
     await expectTidy();
     expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
-  }, 600_000);
+  });
 });

@@ -28,7 +28,7 @@ const posts: string[] = [];
 
 beforeAll(async () => {
   lab = await startLab();
-}, 120_000);
+});
 
 afterEach(() => {
   child?.stdin?.end();
@@ -38,7 +38,7 @@ afterEach(() => {
 
 afterAll(async () => {
   await lab.down();
-}, 60_000);
+});
 
 /** A console whose standard input stays open: it watches for as long. */
 function open(config: string): ChildProcess {
@@ -107,11 +107,11 @@ test('a member that a refresh took back is one incident in time, resolved by its
   await sameInEveryFile(incident!.incident, entries);
 
   await lab.refresh('m3', '502');
-  await lab.waitUntil('it is resolved', async () => (await incidents())[0]?.state === 'resolved', 120);
+  await lab.waitUntil('it is resolved', async () => (await incidents())[0]?.state === 'resolved');
   const all = await incidents();
   expect(all).toHaveLength(1);
   expect(all[0]).toMatchObject({ incident: incident!.incident, resolvedBy: 'lockstep', reopens: 0 });
-}, 300_000);
+});
 
 test('a newer revision in the channel is one message before it comes, and no incident', async () => {
   await lab.scenario('newer-in-channel');
@@ -134,4 +134,4 @@ test('a newer revision in the channel is one message before it comes, and no inc
   });
   expect(warnings()).toHaveLength(1);
   expect(await incidents()).toEqual([]);
-}, 300_000);
+});

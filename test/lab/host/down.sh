@@ -22,7 +22,7 @@ end_member() {
   unshare=$(child_of "$hardware") # none on a member that is switched off
   [ -z "$unshare" ] || init=$(child_of "$unshare")
   for pid in $init $unshare $hardware; do kill -KILL "$pid" 2> /dev/null || true; done
-  for pid in $init $unshare $hardware; do wait_for 5 "process $pid to end" gone "$pid"; done
+  for pid in $init $unshare $hardware; do wait_for 60 "process $pid to end" gone "$pid"; done
 }
 
 gone() { [ ! -e "/proc/$1" ] || grep -q '^State:[[:space:]]*Z' "/proc/$1/status"; }

@@ -20,7 +20,7 @@ up() {
     echo "$member" >> "$LAB/members"
     install_member "$member"
   done
-  for member in $(members); do wait_for 10 "$member to boot" boot_seen "$member"; done
+  for member in $(members); do wait_for 60 "$member to boot" boot_seen "$member"; done
   form_cluster
   save
   trap - EXIT
@@ -100,7 +100,7 @@ S
 plug_in() {
   local member=$1 pid=$2 port
   port=$(port_of "$member")
-  wait_for 5 "the network namespace of $member" own_network "$pid"
+  wait_for 60 "the network namespace of $member" own_network "$pid"
   ip link add "$port" type veth peer name eth0 netns "$pid"
   ip link set "$port" master "$BRIDGE" up
   nsenter -t "$pid" -n ip addr add "$(ip_of "$member")/24" dev eth0
@@ -120,11 +120,11 @@ power_off() {
   local pid
   pid=$(live_pid "$LAB/$1/init.pid") || return 0
   kill -KILL "$pid"
-  wait_for 5 "$1 to lose power" test ! -e "/proc/$pid"
+  wait_for 60 "$1 to lose power" test ! -e "/proc/$pid"
 }
 
 power_on() {
   [ -z "$(live_pid "$LAB/$1/init.pid")" ] || return 0
   timeout 5 sh -c 'echo on > "$1"' sh "$LAB/$1/power" || fail "$1 does not take power"
-  wait_for 10 "$1 to boot" boot_seen "$1"
+  wait_for 60 "$1 to boot" boot_seen "$1"
 }

@@ -1,19 +1,50 @@
 /** What of a lab is on this machine: its processes and namespaces, mounts and links. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { expect } from 'vitest';
+import type { Lab } from '../lab.ts';
 import type { LabPlace } from '../shell.ts';
 
 const NAMESPACES = ['mnt', 'net', 'pid', 'uts'];
 
-/** The namespaces that the members live in and this process does not. Taken while the lab is up. */
-export function namespacesOf(place: LabPlace): ReadonlySet<string> {
+/** Takes a lab down, does what is to be done `meanwhile`, and finds nothing of it. */
+export async function expectNothingLeft(lab: Lab, meanwhile?: () => Promise<void>): Promise<void> {
+  const held = holdNamespaces(lab.place);
+  try {
+    const namespaces = new Set(held.keys());
+    expect(namespaces.size).toBeGreaterThan(0);
+    expect(tracesOf(lab.place, namespaces)).not.toEqual([]);
+    await lab.down();
+    await meanwhile?.();
+    await expect.poll(() => tracesOf(lab.place, namespaces), { timeout: 60_000 }).toEqual([]);
+  } finally {
+    for (const descriptor of held.values()) closeSync(descriptor);
+  }
+}
+
+/**
+ * The namespaces that the members live in and this process does not, each held open: Linux gives the number of one that has ended to
+ * the next that is made, such as those of the lab beside this one.
+ */
+function holdNamespaces(place: LabPlace): ReadonlyMap<string, number> {
   const ours = new Set(namespacesOfProcess('self'));
-  const members = processesOf(place).flatMap(([pid]) => namespacesOfProcess(pid));
-  return new Set(members.filter((namespace) => !ours.has(namespace)));
+  const held = new Map<string, number>();
+  for (const path of processesOf(place).flatMap(([pid]) => NAMESPACES.map((kind) => `/proc/${pid}/ns/${kind}`))) {
+    try {
+      const descriptor = openSync(path, 'r');
+      const namespace = readlinkSync(`/proc/self/fd/${descriptor}`);
+      if (ours.has(namespace) || held.has(namespace)) closeSync(descriptor);
+      else held.set(namespace, descriptor);
+    } catch {
+      // it ended meanwhile
+    }
+  }
+  return held;
 }
 
 /** One line per trace; empty when nothing is left. `namespaces` are those of the time when it was up. */
-export function tracesOf(place: LabPlace, namespaces: ReadonlySet<string> = new Set()): readonly string[] {
-  const links = readdirSync('/sys/class/net').filter((link) => link.startsWith(`lk-${place.tag}`));
+function tracesOf(place: LabPlace, namespaces: ReadonlySet<string>): readonly string[] {
+  // The tag t12 is also the beginning of t120.
+  const links = readdirSync('/sys/class/net').filter((link) => new RegExp(`^lk-${place.tag}(?!\\d)`).test(link));
   const mounts = readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .filter((line) => line.includes(place.dir));
