@@ -2,8 +2,8 @@
  * Small builders for the message model, so that a view reads like what it says. Pure; a bare string is plain text and is escaped
  * by whoever renders it.
  */
-import { commandWords, type Way } from '../domain/finding/way.ts';
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
+import { type Phrase, piecesOf } from '../domain/base/phrase.ts';
 
 export type Part = string | Inline;
 
@@ -84,35 +84,13 @@ export function nextCommand(...commands: readonly string[]): Block {
 }
 
 /** The same, in words that somebody else chose. */
-export function nextWords(words: string): Block {
-  return text('Next: ', ...withCommands(words));
+export function nextWords(words: Phrase): Block {
+  return text('Next: ', ...phraseParts(words));
 }
 
-const NAMES =
-  'status|explain|check|recover|upgrade|approve|reject|abort|resume|wait|runs|incident|timeline|watch|doctor|help';
-/** A bare one, as the console takes it: after a colon (`then: status prod`), or as the whole (`help`). */
-const BARE = `(?<=: )(?=status \\S|(?:recover|upgrade|check) \\S+(?: --|$))|^(?=(?:${NAMES})(?: |$))(?!.*[.:]$)`;
-const COMMAND = new RegExp(`(?:/lxd |${BARE})(?:"[^"]*"|(?! or |, |”|[.;:]\\s|[.;:)]*$).)+`, 'g');
-
-/** What to do, its command as it is typed. */
-export function wayParts({ act, command }: Way): readonly Part[] {
-  return command === null ? [act] : [`${act}: `, mono(`/lxd ${commandWords(command)}`)];
-}
-
-/**
- * A sentence in which the commands that one could type stand out. They are found in its text, since that is all that a stored entry has
- * of them. What it quotes of a member stays text, also where that has quotation marks of its own.
- */
-export function withCommands(words: string): readonly Part[] {
-  const all: Part[] = [];
-  let from = 0;
-  const [opens, closes] = [words.indexOf('“'), words.lastIndexOf('”')];
-  for (const { 0: command, index } of words.matchAll(COMMAND)) {
-    if (opens !== -1 && index > opens && index < closes) continue;
-    all.push(words.slice(from, index), mono(command.startsWith('/lxd ') ? command : `/lxd ${command}`));
-    from = index + command.length;
-  }
-  return [...all, words.slice(from)].filter((part) => part !== '');
+/** The commands that one could type stand out. */
+export function phraseParts(words: Phrase): readonly Part[] {
+  return piecesOf(words).map((piece) => (typeof piece === 'string' ? piece : mono(`/lxd ${piece.line}`)));
 }
 
 export function message(

@@ -10,6 +10,7 @@ import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } 
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
+import { plainText } from '../domain/base/phrase.ts';
 
 const USAGE = usageOf('audit');
 
@@ -84,7 +85,7 @@ function headOf(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditRea
 
 function tellProblem({ text, next }: Problem): number {
   tell(`lockstep: ${text}`);
-  tell(`Next: ${next}`);
+  tell(`Next: ${plainText(next)}`);
   return 1;
 }
 

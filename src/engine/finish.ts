@@ -18,7 +18,7 @@ import { startedSince } from '../domain/verify/started.ts';
 import { isSideRemark } from '../domain/watch/sight.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import type { Undone } from '../ports/store.ts';
-import { nextOf, titleOf } from '../words/findings/index.ts';
+import { actOf, titleOf } from '../words/findings/index.ts';
 import { followUpWords } from '../words/plans/index.ts';
 import { mitigatedWords } from '../words/runs/end.ts';
 import { loadRun, type RunContext } from './context.ts';
@@ -31,6 +31,7 @@ import { giveBack, hasOutlived, hold, VERIFY_NEED_MS } from './hold.ts';
 import { lookAgain, type Seen } from './look-again.ts';
 import { pruneBackups } from './prune.ts';
 import { findStart } from './start-record.ts';
+import { plainText } from '../domain/base/phrase.ts';
 
 /** Between two looks while members come up. */
 const PROBE_EVERY_MS = 2_000;
@@ -94,7 +95,15 @@ function besides(plan: Plan, { observation, diagnosis }: Seen): readonly RunSays
 function stillOpen({ givenUp }: Plan, { findings }: Seen['diagnosis']): readonly RunSays[] {
   const open = findings.find(({ kind, severity }) => severity !== 'info' && !isSideRemark(kind));
   if (open === undefined || givenUp !== undefined) return [];
-  return [{ code: 'not-in-step', title: titleOf(open), next: nextOf(open, '/lxd ') }];
+  const { command } = open.way;
+  return [
+    {
+      code: 'not-in-step',
+      title: titleOf(open),
+      next: plainText(actOf(open)),
+      ...(command === null ? {} : { command }),
+    },
+  ];
 }
 
 interface Ended {

@@ -4,9 +4,10 @@ import { MARKER_PATH } from '../domain/diagnose/held.ts';
 import type { ActSays, Chore } from '../domain/says/acts.ts';
 import { byHandWords } from './by-hand.ts';
 import { listAll } from './grammar.ts';
+import { type Phrase, lxd, phrase } from '../domain/base/phrase.ts';
 
 /** Without the command that follows, and without a full stop. */
-export function actWords(act: ActSays): string {
+export function actWords(act: ActSays): Phrase {
   switch (act.of) {
     case 'safe-now':
       return 'What is safe now';
@@ -27,23 +28,23 @@ export function actWords(act: ActSays): string {
     case 'decide-version':
       return 'Decide which of the two versions is meant before that daemon restarts';
     case 'by-hand':
-      return `${byHandWords(act.does)}. Then read it again`;
+      return phrase`${byHandWords(act.does)}. Then read it again`;
     case 'read-log':
       return `Find the cause in the log: sudo journalctl -u snap.lxd.daemon -n 50 (${listAll(act.members)}). Then read it again`;
     case 'chore':
-      return `${CHORES[act.chore]} Then read it again`;
+      return phrase`${CHORES[act.chore]} Then read it again`;
     default:
       return assertNever(act);
   }
 }
 
-const CHORES: Readonly<Record<Chore, string>> = {
+const CHORES: Readonly<Record<Chore, Phrase>> = {
   'wait-seconds': 'Wait a few seconds.',
   'wait-minute': 'Wait a minute.',
   'find-marker': `Find out who put it there, then on that host: sudo rm ${MARKER_PATH}.`,
   'one-revision': 'Bring every member to the same snap revision.',
   'one-version': 'Bring every member to one version of one track, the highest that was installed.',
-  'reach-member': 'Bring that member back, or check its SSH settings with /lxd doctor.',
+  'reach-member': phrase`Bring that member back, or check its SSH settings with ${lxd('doctor')}.`,
   'bring-back': 'Bring every member back that waits or does not answer.',
   'bring-back-or-follow':
     'Bring the missing member back, or refresh the others together to the version that the rows record: they agree then without SQL.',
@@ -70,14 +71,14 @@ const CHORES: Readonly<Record<Chore, string>> = {
 };
 
 /** As the refusal itself says it, where `command` is what can be typed next. */
-export function refusalNext(act: ActSays, command: string): string {
+export function refusalNext(act: ActSays, command: Phrase): Phrase {
   switch (act.of) {
     case 'safe-now':
-      return `What is safe now: ${command}${act.byHand === null ? '' : `. By hand: ${byHandWords(act.byHand)}`}`;
+      return phrase`What is safe now: ${command}${act.byHand === null ? '' : phrase`. By hand: ${byHandWords(act.byHand)}`}`;
     case 'by-hand':
       return byHandWords(act.does);
     case 'nothing':
-      return `Nothing to do. ${command}`;
+      return phrase`Nothing to do. ${command}`;
     case 'ask-again':
     case 'see-why':
     case 'other-plan':
@@ -88,7 +89,7 @@ export function refusalNext(act: ActSays, command: string): string {
     case 'decide-version':
     case 'read-log':
     case 'chore':
-      return `${actWords(act)}: ${command}`;
+      return phrase`${actWords(act)}: ${command}`;
     default:
       return assertNever(act);
   }

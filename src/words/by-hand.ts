@@ -5,8 +5,9 @@ import type { ByHand, Refresh, Statement } from '../domain/says/by-hand.ts';
 import { START, START_AGAIN } from './findings/commands.ts';
 import { listAll } from './grammar.ts';
 import { shortTime } from './cards/values.ts';
+import { type Phrase, lxd, phrase } from '../domain/base/phrase.ts';
 
-export function byHandWords(does: ByHand): string {
+export function byHandWords(does: ByHand): Phrase {
   switch (does.of) {
     case 'roll-forward':
       return `Roll ${listAll(does.members)} forward to ${does.version}${together(does.members)}: ${refreshWords(does)}`;
@@ -21,7 +22,7 @@ export function byHandWords(does: ByHand): string {
     case 'start':
       return `Start LXD on ${listAll(does.members)}${together(does.members)}: ${does.isReset ? START_AGAIN : START}`;
     case 'end-other-run':
-      return `On ${does.installation}: /lxd wait ${does.run}, or /lxd abort ${does.run}; or wait until ${shortTime(does.until)}, as ${MARKER_PATH} there says. If that host is gone for good: /lxd recover ${does.cluster} --take-over`;
+      return phrase`On ${does.installation}: ${lxd(`wait ${does.run}`)}, or ${lxd(`abort ${does.run}`)}; or wait until ${shortTime(does.until)}, as ${MARKER_PATH} there says. If that host is gone for good: ${lxd(`recover ${does.cluster} --take-over`)}`;
     default:
       return assertNever(does);
   }

@@ -4,9 +4,10 @@ import type { Alternative, Planned } from '../domain/plan/plan.ts';
 import type { Answer, Choice, Next } from '../domain/planner/answer.ts';
 import { commandWords } from '../domain/finding/way.ts';
 import { refusalNext } from './acts.ts';
-import { nextOf } from './findings/index.ts';
+import { wayOf } from './findings/index.ts';
 import { refusalWords } from './refusals/index.ts';
 import { STRATEGY_WORDS } from './strategies.ts';
+import { bare, type Phrase, lxd } from '../domain/base/phrase.ts';
 
 export function plannedInWords(answer: Answer): Planned {
   const alternatives = answer.alternatives.map(choiceWords);
@@ -31,11 +32,11 @@ const OF_DOCTOR: ReadonlySet<FindingKind> = new Set([
   'member-unreachable',
 ]);
 
-function nextWords({ way, isFound }: Next): string {
+function nextWords({ way, isFound }: Next): Phrase {
   const { act, command } = way;
-  if ('kind' in act) return nextOf({ way }, OF_DOCTOR.has(act.kind) ? '' : '/lxd ');
-  if (isFound) return nextOf({ way }, '/lxd ');
-  return refusalNext(act, command === null ? '' : `/lxd ${commandWords(command)}`);
+  if ('kind' in act) return wayOf({ way }, OF_DOCTOR.has(act.kind) ? bare : lxd);
+  if (isFound) return wayOf({ way }, lxd);
+  return refusalNext(act, command === null ? '' : lxd(commandWords(command)));
 }
 
 function choiceWords({ strategy, against }: Choice): Alternative {

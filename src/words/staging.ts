@@ -2,13 +2,14 @@
 import type { MemberName } from '../domain/base/ids.ts';
 import type { Staging } from '../domain/facts/staging.ts';
 import type { RefusalReason } from '../domain/plan/plan.ts';
+import { type Phrase, lxd, phrase } from '../domain/base/phrase.ts';
 
 type Failed = Extract<Staging, { kind: 'refused' | 'no-answer' }>;
 
 interface Why {
   readonly code: RefusalReason['code'];
   readonly text: string;
-  readonly next: string;
+  readonly next: Phrase;
 }
 
 const AGAIN = 'then ask for the upgrade again: what is there already stays for half an hour';
@@ -45,7 +46,7 @@ export function stagingWords(member: MemberName, staging: Failed): Why {
       return {
         code: 'not-staged',
         text: `A run holds what lies ready on ${member}.`,
-        next: 'End that run first: /lxd runs',
+        next: phrase`End that run first: ${lxd('runs')}`,
       };
     case 'download':
     case 'too-slow':

@@ -1,6 +1,6 @@
 /** What the watch says by itself, and what is answered to whoever turns it on, off or quiet. */
 import { assertNever } from '../domain/base/assert-never.ts';
-import { describeDuration } from './spans.ts';
+import { describeDuration, spanFaultWords } from './spans.ts';
 import type { Problem } from '../domain/base/problem.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { MomentFault } from '../domain/says/span.ts';
@@ -9,7 +9,7 @@ import type { Trouble } from '../domain/watch/sight.ts';
 import { typedWord } from './answers/lines.ts';
 import { causeOf, nextOf, titleOf } from './findings/index.ts';
 import { listAll } from './grammar.ts';
-import { spanFaultWords } from './spans.ts';
+import { bare, phrase } from '../domain/base/phrase.ts';
 
 type Said<K extends Word['kind']> = Extract<Word, { readonly kind: K }>;
 
@@ -64,7 +64,7 @@ export type UntilFault =
 export function untilFault(cluster: string, fault: UntilFault): Pick<Problem, 'text' | 'next'> {
   return {
     text: untilFaultWords(fault),
-    next: `watch mute ${cluster} 2h, or 18:00 (UTC), or 2026-11-23T18:00Z`,
+    next: phrase`${bare(`watch mute ${cluster} 2h`)}, or 18:00 (UTC), or 2026-11-23T18:00Z`,
   };
 }
 

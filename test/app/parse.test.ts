@@ -5,6 +5,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import { parseLine, type ParsedLine } from '../../src/app/line/parse.ts';
 import { MAX_LINE } from '../../src/app/line/tokenize.ts';
 import type { Problem } from '../../src/domain/base/problem.ts';
+import { bare, plainText } from '../../src/domain/base/phrase.ts';
 
 const CLUSTERS = ['prod', 'lab-2'];
 
@@ -185,7 +186,10 @@ describe('a line that is refused', () => {
   });
 
   test('it says what was probably meant', () => {
-    expect(refuse('statsu')).toMatchObject({ next: 'status', text: expect.stringContaining('Did you mean status?') });
+    expect(refuse('statsu')).toMatchObject({
+      next: bare('status'),
+      text: expect.stringContaining('Did you mean status?'),
+    });
     expect(refuse('status prdo').text).toContain('Did you mean prod?');
     expect(refuse('status --sicne 7d').text).toContain('Did you mean --since?');
     expect(refuse('recover prod --strategy ptach-in-place').text).toContain('Did you mean patch-in-place?');
@@ -194,7 +198,7 @@ describe('a line that is refused', () => {
   test('what it offers names a cluster that is there', () => {
     const missing = (line: string) => {
       const parsed = parseLine(line, COMMANDS, ['lab-2', 'lab-3']);
-      return parsed.ok ? null : parsed.error.next;
+      return parsed.ok ? null : plainText(parsed.error.next);
     };
     expect(missing('recover')).toBe('recover lab-2');
     expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
@@ -249,7 +253,7 @@ describe('any line at all', () => {
           expect(Object.keys(parsed.value.values).sort()).toEqual(Object.keys(parsed.value.command.params).sort());
         } else {
           expect(parsed.error.text).not.toBe('');
-          expect(parsed.error.next).not.toBe('');
+          expect(plainText(parsed.error.next)).not.toBe('');
         }
       }),
       { numRuns: 2000 },

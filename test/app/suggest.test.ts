@@ -5,6 +5,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import { suggest } from '../../src/app/line/suggest.ts';
 import { unknownCommand } from '../../src/app/line/unknown-command.ts';
 import { editDistance } from '../../src/domain/base/edit-distance.ts';
+import { bare } from '../../src/domain/base/phrase.ts';
 
 describe('distance', () => {
   test.each([
@@ -37,7 +38,7 @@ describe('a word that names no command', () => {
     ['statsu', 'status'],
     ['thanks', 'help'],
   ])('%j leads to %s', (word, next) => {
-    expect(unknownCommand(word, COMMANDS)).toMatchObject({ code: 'unknown-command', next });
+    expect(unknownCommand(word, COMMANDS)).toMatchObject({ code: 'unknown-command', next: bare(next) });
   });
 
   test('is meant by one command alone, and is none', () => {

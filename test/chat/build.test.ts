@@ -1,45 +1,69 @@
-/** Sentences in which the commands that one could type stand out. */
+/** On a card the commands that Lockstep advises stand out, and nothing else does. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withCommands } from '../../src/chat/build.ts';
-import { refusalNext } from '../../src/words/acts.ts';
+import { phraseParts } from '../../src/chat/build.ts';
+import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
+import { bare, lxd, phrase, plainText, startOf } from '../../src/domain/base/phrase.ts';
+import { refusalNext } from '../../src/words/acts.ts';
+import { cardWords } from '../../src/words/runs/run.ts';
 
-function commandsIn(words: string): readonly string[] {
-  return withCommands(words).flatMap((part) => (typeof part !== 'string' && part.kind === 'mono' ? [part.text] : []));
-}
+const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
+const entry = (more) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...more }).blocks[0].parts;
 
-test.each([
-  ['Nothing to do. /lxd status prod', ['/lxd status prod']],
-  ['Bring m3 back, then: status prod', ['/lxd status prod']],
-  [
-    'Bring m3 back, then: status prod. Only if that will never be: recover prod --strategy unblock-dead-row',
-    ['/lxd status prod', '/lxd recover prod --strategy unblock-dead-row'],
-  ],
-  ['What that would do: check prod --to 5.21.4', ['/lxd check prod --to 5.21.4']],
-  [
-    '/lxd resume r1 retry, /lxd resume r1 done, or /lxd abort r1',
-    ['/lxd resume r1 retry', '/lxd resume r1 done', '/lxd abort r1'],
-  ],
-  ['Bring all members to one version: recover prod', ['/lxd recover prod']],
-  ['It says “so”: /lxd approve r1”. Mend that, then: status prod', ['/lxd status prod']],
-  ['help', ['/lxd help']],
-  ['timeline prod', ['/lxd timeline prod']],
-  ['check the clocks, and look again.', []],
-  ['Then: check the clocks (NTP)', []],
-  ['Nobody knows the status prod has.', []],
-])('%s', (words, commands) => {
-  expect(commandsIn(words)).toEqual(commands);
+test('a card shows both kinds of command alike; the JSON line has each as it always had', () => {
+  const problem = { code: 'empty', text: 'No.', next: phrase`${bare('help')}, or ${lxd('status prod')}.` };
+  expect(commandsIn(problemMessage(problem).blocks[1].parts)).toEqual(['/lxd help', '/lxd status prod']);
+  expect(problemData(problem).next).toBe('help, or /lxd status prod.');
 });
 
 test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
   'of the way %s one copies the command alone',
   (of) => {
-    expect(commandsIn(refusalNext({ of }, '/lxd explain prod'))).toEqual(['/lxd explain prod']);
+    expect(commandsIn(phraseParts(refusalNext({ of }, lxd('explain prod'))))).toEqual(['/lxd explain prod']);
   },
 );
 
-test('a note is shown as it was typed, also where it begins like a command', () => {
-  const text = 'wait for the cable';
-  const [line] = entryMessage({ kind: 'note', run: null, happenedAt: 0, evidence: null, text }).blocks;
-  expect(line.parts.at(-1)).toEqual({ kind: 'plain', text });
+test('whatever a member or a person wrote stays text', () => {
+  const bits = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
+  fc.assert(
+    fc.property(fc.string({ unit: bits }), (text) => {
+      const told = cardWords([
+        { code: 'not-marked', member: 'm1', why: text },
+        { code: 'draft-again', cluster: 'prod' },
+      ]);
+      expect(commandsIn(phraseParts(told))).toEqual(['/lxd recover prod']);
+      expect(commandsIn(entry({ kind: 'note', text }))).toEqual([]);
+      const says = [{ code: 'trouble', advises: 'explain prod' }];
+      expect(commandsIn(entry({ kind: 'watch-said', text: `${text}: explain prod`, says }))).toEqual([
+        '/lxd explain prod',
+      ]);
+    }),
+  );
+});
+
+test('where words are cut, a command is whole or gone', () => {
+  const words = phrase`Look. Then ${lxd('recover prod --dry-run')}.`;
+  expect(plainText(startOf(words, 5))).toBe('Look.');
+  expect(plainText(startOf(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
+});
+
+test('a card tells once of a step that went the same way on several members, and by its title', () => {
+  const open = (member, text) => ({
+    code: 'step-open',
+    id: '1-back-up',
+    title: 'Back up',
+    state: 'failed',
+    member,
+    note: { code: 'text', text },
+  });
+  expect(cardWords([open('m1', 'no room'), open('m2', 'no tar'), open('m3', 'no room')])).toBe(
+    '"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.',
+  );
+});
+
+test('an entry that ends with a way has its commands in a line of their own', () => {
+  const says = [{ code: 'nothing-changed' }, { code: 'decide', run: 'r1', canBeDone: false }];
+  const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says });
+  expect(commandsIn(blocks.at(-1).parts)).toEqual(['/lxd resume r1 retry', '/lxd abort r1']);
 });

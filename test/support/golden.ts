@@ -13,6 +13,7 @@ import { RELEASES } from './releases.ts';
 import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
 import { checkWords } from '../../src/words/check.ts';
 import { evidenceWords } from '../../src/words/evidence.ts';
+import { plainText } from '../../src/domain/base/phrase.ts';
 
 export interface Scenario {
   /** File name of the golden. */
@@ -92,7 +93,11 @@ function describeAlternative({ strategy, possible, why }: Alternative): string {
 }
 
 function describeRefusal({ cluster, reasons, next }: Refusal): readonly string[] {
-  return [`  refused, ${cluster}`, ...reasons.map(({ code, text }) => `    ${code}: ${text}`), `    Next: ${next}`];
+  return [
+    `  refused, ${cluster}`,
+    ...reasons.map(({ code, text }) => `    ${code}: ${text}`),
+    `    Next: ${plainText(next)}`,
+  ];
 }
 
 function describePlan(made: ToldPlan, recommended: boolean): readonly string[] {

@@ -12,6 +12,7 @@ import { aCluster } from './cluster.ts';
 import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
+import { plainText } from '../../src/domain/base/phrase.ts';
 
 export const RUN = requireRunId('rtest01');
 
@@ -37,7 +38,9 @@ export type Told =
 
 export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Told {
   const planned = plannedInWords(planRecovery(inputOf(observation, options), VERBS));
-  return planned.kind === 'plan' ? { ...planned, plan: told(planned.plan) } : planned;
+  return planned.kind === 'plan'
+    ? { ...planned, plan: told(planned.plan) }
+    : { ...planned, refusal: { ...planned.refusal, next: plainText(planned.refusal.next) } };
 }
 
 function told(made: Plan): ToldPlan {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/base/ids.ts';
 import type { RunSays } from '../../src/domain/says/run.ts';
-import { runWords, toldApart } from '../../src/words/runs/run.ts';
+import { runWords, cardWords } from '../../src/words/runs/run.ts';
 
 const run = requireRunId('r4k2x9a');
 
@@ -10,12 +10,12 @@ test('what to do next comes last, or has a place of its own', () => {
   const says: readonly RunSays[] = [{ code: 'nothing-changed' }, { code: 'decide', run, canBeDone: null }];
   const next = `/lxd resume ${run} retry, or /lxd abort ${run}`;
   expect(runWords(says)).toBe(`Nothing was changed. Next: ${next}`);
-  expect(toldApart(says)).toEqual({ told: 'Nothing was changed.', next });
+  expect(cardWords(says)).toBe('Nothing was changed.');
 });
 
 test('a person’s reason that sounds like it stays what it is', () => {
   const text = 'Next: the backup';
-  expect(toldApart([{ code: 'reason', text }])).toEqual({ told: text, next: null });
+  expect(cardWords([{ code: 'reason', text }])).toBe(text);
 });
 
 test('a marker that says little is told with question marks', () => {

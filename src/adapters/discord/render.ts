@@ -78,10 +78,11 @@ interface Read {
 function readBlocks(message: Message, pictures: readonly string[]): Read {
   const [first, ...rest] = message.blocks;
   const headed = first?.kind === 'heading';
-  const heading = headed && first.text !== message.summary ? first.text : '';
+  const isSaid = headed && isSummary(rest, message, `${first.text}: `);
+  const heading = headed && !isSaid && first.text !== message.summary ? first.text : '';
   const parts: Part[] = [];
   const folded: string[] = [];
-  const blocks = headed || isSummary(first, message) ? rest : message.blocks;
+  const blocks = message.blocks.slice(isSaid ? 2 : Number(headed || isSummary(message.blocks, message)));
   for (const [at, block] of blocks.entries()) {
     if (block.kind === 'image') {
       if (!pictures.includes(block.file))
@@ -104,11 +105,11 @@ function readBlocks(message: Message, pictures: readonly string[]): Read {
   return { title, parts, folded };
 }
 
-/** What follows is enough of a body. */
-function isSummary(block: Block | undefined, { summary, blocks, tone }: Message): boolean {
-  if (block?.kind !== 'text' || blocks.length < 2) return false;
+/** Whether the first of them, behind `before`, is what the content says, and what follows is enough of a body. */
+function isSummary([block, ...others]: readonly Block[], { summary, tone, actions }: Message, before = ''): boolean {
+  if (block?.kind !== 'text' || (others.length === 0 && (before === '' || actions.length === 0))) return false;
   const plain = block.parts.every(({ kind }) => kind === 'plain');
-  const words = block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
+  const words = before + block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
   // A line that is cut there stands whole below.
   return plain && words === summary && summaryLine({ summary, tone }).endsWith(escapeLine(words));
 }

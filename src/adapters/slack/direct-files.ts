@@ -18,10 +18,6 @@ import { otherWayToFiles, SLACK_DELIVERY } from '../../words/slack/delivery.ts';
 /** Why there is no thread for them. */
 export type NoThread = 'private' | 'not-a-member';
 
-const WHY: Readonly<Record<NoThread, string>> = {
-  private: SLACK_DELIVERY.sincePrivate(),
-  'not-a-member': SLACK_DELIVERY.sinceAbsent(),
-};
 const USER = /^[UW][A-Z0-9]{1,20}$/;
 /** Room that is kept for it in a message. */
 const MOST_NOTE = 600;
@@ -29,9 +25,12 @@ const MOST_NOTE = 600;
 /** The small print of the answer, as `mrkdwn`; nothing without files. */
 export function directNote(files: readonly FilePart[], user: string, why: NoThread): readonly string[] {
   if (files.length === 0) return [];
-  const person = why === 'private' || !USER.test(user) ? '' : ` to <@${user}>`;
-  const verb = files.length === 1 ? 'comes' : 'come';
-  return [cutEscaped(SLACK_DELIVERY.sentDirectly(fileNames(files), verb, person, WHY[why]), MOST_NOTE)];
+  const person = USER.test(user) ? `<@${user}>` : null;
+  const words =
+    why === 'private'
+      ? SLACK_DELIVERY.sentPrivately(fileNames(files), files.length)
+      : SLACK_DELIVERY.sentWhileAbsent(fileNames(files), files.length, person);
+  return [cutEscaped(words, MOST_NOTE)];
 }
 
 /** A picture that is not in the thread is not said to be. */

@@ -69,8 +69,7 @@ function headOf(tone: Tone, text: string): { readonly parts: readonly Part[]; re
 
 function restLine(missing: readonly string[], data: Data | null): string {
   const shown = missing.slice(0, 4);
-  const more = missing.length > shown.length ? ` and ${missing.length - shown.length} more` : '';
-  const words = cutEscaped(SLACK_DELIVERY.notShown(shown.join(', '), more), REST_COST - 150);
+  const words = cutEscaped(SLACK_DELIVERY.notShown(shown, missing.length - shown.length), REST_COST - 150);
   const command = wholeCommand(data);
   return command === null ? SLACK_DELIVERY.wholeInConsole(words) : SLACK_DELIVERY.wholeBy(words, monoText(command));
 }

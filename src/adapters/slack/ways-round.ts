@@ -136,7 +136,7 @@ function notKept(refusal: unknown): string {
 
 /** Small print of an answer that stands somewhere else than where it was asked for. */
 function elsewhere(channel: string, refusal: unknown): readonly Json[] {
-  const place = /^[CG][A-Z0-9]{1,20}$/.test(channel) ? ` <#${channel}>` : ' the channel';
+  const place = /^[CG][A-Z0-9]{1,20}$/.test(channel) ? `<#${channel}>` : null;
   const next = isAbsent(refusal) ? SLACK_DELIVERY.invite() : escapeText(failureOf(refusal).reason);
   return [contextOf(SLACK_DELIVERY.elsewhere(place, next))];
 }

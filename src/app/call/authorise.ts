@@ -5,6 +5,7 @@ import type { Refusal, RefusalReason } from '../../domain/plan/plan.ts';
 import { authorise, mayView, type PolicyAction } from '../../domain/policy/policy.ts';
 import { accessReason } from '../../words/access.ts';
 import { wayForwardWords } from '../../words/answers/way-forward.ts';
+import type { Phrase } from '../../domain/base/phrase.ts';
 
 /** Null when the person may. */
 export function refusedRole(
@@ -16,7 +17,7 @@ export function refusedRole(
   return verdict.allowed ? null : refusalOf(cluster, [accessReason(verdict.reason)]);
 }
 
-export function refusalOf(cluster: ClusterConfig, reasons: readonly RefusalReason[], next?: string): Refusal {
+export function refusalOf(cluster: ClusterConfig, reasons: readonly RefusalReason[], next?: Phrase): Refusal {
   return { cluster: cluster.name, reasons, next: next ?? wayForwardWords(cluster.name, reasons) };
 }
 

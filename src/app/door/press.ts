@@ -20,6 +20,7 @@ import { recover, recoverAgain, RECOMMENDED } from '../run/recover.ts';
 import { upgradeAgain } from '../upgrade/upgrade.ts';
 import { findMeaning } from '../run/run-actions.ts';
 import { allRuns, expireOld, findVisible, visibleRuns } from '../run/run-choice.ts';
+import { lxd, bare } from '../../domain/base/phrase.ts';
 
 interface Pressed {
   readonly run: Run;
@@ -37,7 +38,7 @@ export async function press(call: Call, token: string, words: string | null = nu
     return answerProblem(call, {
       code: 'bad-argument',
       text: deadButtonWords(),
-      next: 'runs',
+      next: bare('runs'),
     });
   }
   const { run, meaning } = pressed;
@@ -45,7 +46,7 @@ export async function press(call: Call, token: string, words: string | null = nu
     return refuse(call, 'Nothing done', {
       cluster: run.cluster,
       reasons: [{ code: 'already-decided', text: usedButtonWords(run) }],
-      next: `/lxd runs ${run.id}`,
+      next: lxd(`runs ${run.id}`),
     });
   }
   await act(call, run, meaning, { tokenHash: hashToken(token), words });

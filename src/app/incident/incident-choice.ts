@@ -23,6 +23,7 @@ import type { AppDeps } from '../call/deps.ts';
 import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, wordsBehind } from '../line/name-word.ts';
 import { isDashAlone } from '../line/option-word.ts';
 import { suggest } from '../line/suggest.ts';
+import { lxd, bare } from '../../domain/base/phrase.ts';
 
 export interface IncidentQuestion {
   /** Id or its beginning, as typed. */
@@ -142,7 +143,7 @@ function otherNamed(all: readonly Incident[], other: string, { command }: Incide
   return renderRefusal(whichIncidentTitle(), {
     cluster: null,
     reasons: [{ code: 'ambiguous-incident', text: incidentNamedLaterWords(other) }],
-    next: `${command} ${other}`,
+    next: bare(`${command} ${other}`),
   });
 }
 
@@ -150,7 +151,7 @@ function whichOf(fitting: readonly Incident[], { command }: IncidentQuestion): R
   return renderRefusal(whichIncidentTitle(), {
     cluster: null,
     reasons: [{ code: 'ambiguous-incident', text: severalIncidentsFitWords(fitting) }],
-    next: `${command} ${fitting[0]?.id ?? ''}`.trim(),
+    next: bare(`${command} ${fitting[0]?.id ?? ''}`.trim()),
   });
 }
 
@@ -192,7 +193,7 @@ function byPrefix(all: readonly Incident[], id: string, command: string): Result
   if (exact !== undefined && (matching.length === 1 || exact.id === id)) return ok(exact);
   if (exact !== undefined) {
     const text = severalIncidentsBeginWords(id, matching);
-    return err(renderProblem({ code: 'ambiguous-incident', text, next: `${command} ${exact.id}` }));
+    return err(renderProblem({ code: 'ambiguous-incident', text, next: bare(`${command} ${exact.id}`) }));
   }
   return err(unknownIncident(id, suggest(id, idsOf(all)), command));
 }
@@ -205,7 +206,7 @@ function unknownIncident(id: string, near: string | null, command: string): Rend
   return renderProblem({
     code: 'unknown-incident',
     text: noSuchIncidentWords(id, near),
-    next: near === null ? 'incident list' : `${command} ${near}`,
+    next: bare(near === null ? 'incident list' : `${command} ${near}`),
   });
 }
 
@@ -214,6 +215,6 @@ function noneFits(all: readonly Incident[], { fits, of }: IncidentQuestion & { r
   return renderRefusal('No incident', {
     cluster: null,
     reasons: [{ code: 'no-pending-run', text: noIncidentFitsWords(fits, newest, of) }],
-    next: newest === undefined ? '/lxd incident open <cluster> <title>' : '/lxd incident list',
+    next: newest === undefined ? lxd('incident open <cluster> <title>') : lxd('incident list'),
   });
 }

@@ -18,6 +18,7 @@ import { chooseIncidentWithWords, clusterOfChannel, type IncidentAndWords } from
 import { afterLead, isIdPrefix, readName, withoutMarks, wordsBehind } from '../line/name-word.ts';
 import { isDashAlone } from '../line/option-word.ts';
 import { changeIncident, listIncidents, noteOn, openIncident } from './incidents.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export interface IncidentLine {
   readonly act: 'open' | 'ack' | 'mitigate' | 'resolve' | 'reopen' | 'lead' | 'note' | 'list';
@@ -35,7 +36,7 @@ export async function handleIncident(call: Call, line: IncidentLine): Promise<vo
     return answerProblem(call, {
       code: 'bad-argument',
       text: takesClusterWords(line.act, unused ?? line.text ?? ''),
-      next: unused === null ? 'incident list' : `timeline ${unused}`,
+      next: bare(unused === null ? 'incident list' : `timeline ${unused}`),
     });
   }
   switch (line.act) {
@@ -72,7 +73,7 @@ async function open(call: Call, line: IncidentLine): Promise<void> {
     return answerProblem(call, {
       code: 'missing-argument',
       text: openNeedsClusterWords(),
-      next: `incident open ${visible[0]?.name ?? '<cluster>'} ${line.text ?? '<title>'}`,
+      next: bare(`incident open ${visible[0]?.name ?? '<cluster>'} ${line.text ?? '<title>'}`),
     });
   }
   const title = (named === null ? line.text : named.title) ?? somethingWrongTitle(cluster.name);
@@ -112,7 +113,7 @@ async function note(call: Call, line: IncidentLine): Promise<void> {
     return answerProblem(call, {
       code: 'missing-argument',
       text: noteNeedsWords(),
-      next: noteExample(found.incident.id),
+      next: bare(noteExample(found.incident.id)),
     });
   }
   await noteOn(call, found.incident, { text: found.words, agoMs: line.ago, corrects: line.corrects });

@@ -34,6 +34,7 @@ import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { findPlaceWords } from '../call/card-place.ts';
 import { placesOf } from '../call/places.ts';
+import { lxd, bare } from '../../domain/base/phrase.ts';
 
 const MOST_LISTED = 50;
 const LONGEST_TITLE = 200;
@@ -101,7 +102,7 @@ export async function changeIncident(call: Call, incident: Incident, change: Inc
   await refuse(call, notDone('change', now.id), {
     cluster: now.cluster,
     reasons: [{ code: 'already-decided', text }],
-    next: `/lxd timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`,
+    next: lxd(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
   });
 }
 
@@ -122,7 +123,7 @@ export async function noteOn(call: Call, incident: Incident, note: Note): Promis
     return answerProblem(call, {
       code: 'bad-argument',
       text: noEntryWords(incident.id, note.corrects),
-      next: `timeline ${incident.id}`,
+      next: bare(`timeline ${incident.id}`),
     });
   }
   const now = deps.clock.nowMs();

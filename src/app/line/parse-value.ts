@@ -23,6 +23,7 @@ import { isIdPrefix, readName, withoutMarks, type IdKind } from './name-word.ts'
 import { withPlainDashes } from './option-word.ts';
 import type { ParamType, Value } from '../call/registry.ts';
 import { suggest } from './suggest.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export interface Vocabulary {
   readonly clusters: readonly string[];
@@ -76,14 +77,14 @@ function parseCluster(text: string, { clusters, clustersOf }: Vocabulary): Resul
     return err({
       code: 'unknown-cluster',
       text: memberNotClusterWords(text, owners),
-      next: `status ${owners[0]}`,
+      next: bare(`status ${owners[0]}`),
     });
   }
   const near = suggest(withoutMarks(text), clusters);
   return err({
     code: 'unknown-cluster',
     text: noClusterWords(text, near, clusters),
-    next: `status ${near ?? clusters[0] ?? ''}`.trim(),
+    next: bare(`status ${near ?? clusters[0] ?? ''}`.trim()),
   });
 }
 
@@ -94,7 +95,7 @@ function parseCommandName(text: string, commands: readonly string[]): Result<Val
   return err({
     code: 'unknown-command',
     text: noCommandWords(text, near),
-    next: near === null ? 'help' : `help ${near}`,
+    next: bare(near === null ? 'help' : `help ${near}`),
   });
 }
 

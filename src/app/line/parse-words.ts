@@ -12,6 +12,7 @@ import { usageOf, type Command, type Value } from '../call/registry.ts';
 import { suggest } from './suggest.ts';
 import type { Word } from './tokenize.ts';
 import { editDistance } from '../../domain/base/edit-distance.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 /** `words` are what stands behind the command in `line`. */
 export function readWords(
@@ -119,7 +120,7 @@ function unknownOption(command: Command, word: Word): Problem | null {
   return {
     code: 'unknown-option',
     text: noOptionWords(command.name, shown, near, takesText),
-    next: usageOf(command),
+    next: bare(usageOf(command)),
   };
 }
 
@@ -129,5 +130,5 @@ function isSlip(typed: string, name: string): boolean {
 }
 
 function misused(command: Command, text: string): Problem {
-  return bad({ text, next: usageOf(command) });
+  return bad({ text, next: bare(usageOf(command)) });
 }

@@ -14,6 +14,7 @@ import type { ParsedLine } from './place-arguments.ts';
 import { findCommand, type Command } from '../call/registry.ts';
 import { tokenize, type Word } from './tokenize.ts';
 import { unknownCommand } from './unknown-command.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export type { ParsedLine } from './place-arguments.ts';
 
@@ -70,5 +71,5 @@ function asksForHelp(command: Command, words: readonly Word[]): boolean {
 }
 
 function empty(): Problem {
-  return { code: 'empty', text: noLineWords(), next: 'help' };
+  return { code: 'empty', text: noLineWords(), next: bare('help') };
 }

@@ -13,6 +13,7 @@ import { isDashAlone } from './option-word.ts';
 import { bad, parseValue, type Vocabulary } from './parse-value.ts';
 import { usageOf, type Command, type Param, type ParamType, type Value } from '../call/registry.ts';
 import type { Word } from './tokenize.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export interface ParsedLine {
   readonly command: Command;
@@ -142,7 +143,7 @@ export function fillIn(
       return err({
         code: 'missing-argument',
         text: missingWords(command.name, missing),
-        next: nextOf(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null)),
+        next: bare(nextOf(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null))),
       });
     }
     values[name] = param.type.kind === 'flag' ? false : null;
@@ -157,5 +158,5 @@ function nextOf(command: Command, cluster: string | null): string {
 
 function tooMuch(command: Command, { text, words: all }: Typed, words: readonly Plain[]): Problem {
   const extra = words.map((word) => word.text).join(' ');
-  return bad({ text: tooMuchWords(command.name, extra, text.slice(all[0]?.start)), next: usageOf(command) });
+  return bad({ text: tooMuchWords(command.name, extra, text.slice(all[0]?.start)), next: bare(usageOf(command)) });
 }

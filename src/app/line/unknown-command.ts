@@ -4,6 +4,7 @@ import { noCommandWords } from '../../words/answers/lines.ts';
 import { withoutMarks } from './name-word.ts';
 import type { Command } from '../call/registry.ts';
 import { suggest } from './suggest.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export function unknownCommand(name: string, commands: readonly Command[]): Problem {
   const word = withoutMarks(name);
@@ -13,6 +14,6 @@ export function unknownCommand(name: string, commands: readonly Command[]): Prob
   return {
     code: 'unknown-command',
     text: noCommandWords(name, near),
-    next: near ?? 'help',
+    next: bare(near ?? 'help'),
   };
 }

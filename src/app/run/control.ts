@@ -32,6 +32,7 @@ import { announce } from '../call/milestones.ts';
 import { recordRefusal } from '../call/refused-attempt.ts';
 import { waitForRun } from '../call/wait.ts';
 import { tidyStaged } from './staged.ts';
+import { type Phrase, lxd } from '../../domain/base/phrase.ts';
 
 /** States in which nothing of it is being worked on, so that it can end at once. */
 const AT_REST = ['awaiting-approval', 'approved', 'paused'] as const;
@@ -158,20 +159,20 @@ function mayControl(call: Call, run: Run, role: 'view' | 'operate' = 'operate'):
 }
 
 function overAlready(run: Run): Refusal {
-  return refusal(run, 'already-decided', overAlreadyWords(run), `/lxd runs ${run.id}`);
+  return refusal(run, 'already-decided', overAlreadyWords(run), lxd(`runs ${run.id}`));
 }
 
 function notPaused(run: Run): Refusal | null {
   if (run.state === 'paused') return null;
-  return refusal(run, 'already-decided', notPausedWords(run), `/lxd runs ${run.id}`);
+  return refusal(run, 'already-decided', notPausedWords(run), lxd(`runs ${run.id}`));
 }
 
 function notOpen(run: Run): Refusal {
   const open = openSteps(run);
-  const next = open.length === 0 ? `/lxd resume ${run.id} retry` : `/lxd runs ${run.id}`;
+  const next = open.length === 0 ? lxd(`resume ${run.id} retry`) : lxd(`runs ${run.id}`);
   return refusal(run, 'already-decided', notOpenWords(run.id, open), next);
 }
 
-function refusal(run: Run, code: RefusalCode, words: string, next: string): Refusal {
+function refusal(run: Run, code: RefusalCode, words: string, next: Phrase): Refusal {
   return { cluster: run.cluster, reasons: [{ code, text: words }], next };
 }

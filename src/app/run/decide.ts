@@ -43,6 +43,7 @@ import { announce } from '../call/milestones.ts';
 import { recordRefusal } from '../call/refused-attempt.ts';
 import { waitForRun } from '../call/wait.ts';
 import { tidyStaged } from './staged.ts';
+import { type Phrase, lxd } from '../../domain/base/phrase.ts';
 
 export interface ApproveRequest {
   readonly confirmStop: number | null;
@@ -104,7 +105,7 @@ async function answerApproval(
 ): Promise<void> {
   const { run } = decided;
   if (decided.kind !== 'recorded' && decided.kind !== 'decided') {
-    return refuse(call, notDone('approve', run.id), refusalOf(cluster, [undecided(decided)], `/lxd runs ${run.id}`));
+    return refuse(call, notDone('approve', run.id), refusalOf(cluster, [undecided(decided)], lxd(`runs ${run.id}`)));
   }
   await showAtConsole(call, run.id);
   await announce(call.deps, run, 'approval-given');
@@ -139,7 +140,7 @@ export async function reject(call: Call, run: Run, why: string | null, tokenHash
     tokenHash,
   });
   if (decided.kind !== 'decided') {
-    return refuse(call, notDone('reject', run.id), refusalOf(cluster, [undecided(decided)], `/lxd runs ${run.id}`));
+    return refuse(call, notDone('reject', run.id), refusalOf(cluster, [undecided(decided)], lxd(`runs ${run.id}`)));
   }
   await showAtConsole(call, run.id);
   await announce(call.deps, decided.run, 'rejected');
@@ -220,12 +221,12 @@ async function refuseDecision(
   await refuse(call, notDone(act, run.id), refusalOf(cluster, reasons, nextAfter(cluster, run, reasons[0])));
 }
 
-function nextAfter(cluster: ClusterConfig, run: Run, reason: RefusalReason | undefined): string | undefined {
+function nextAfter(cluster: ClusterConfig, run: Run, reason: RefusalReason | undefined): Phrase | undefined {
   const code = reason?.code;
   if (code === 'confirm-stop') return approveWithWords(run.id, { stops: run.plan.instancesStopped });
   if (code === 'break-glass-required') return approveWithWords(run.id, 'glass');
-  if (code === 'expired' || code === 'stale') return `/lxd ${againCommand(run)}`;
-  if (code === 'already-decided') return `/lxd runs ${run.id}`;
+  if (code === 'expired' || code === 'stale') return lxd(againCommand(run));
+  if (code === 'already-decided') return lxd(`runs ${run.id}`);
   return undefined;
 }
 

@@ -34,6 +34,7 @@ import { ok } from '../../domain/base/result.ts';
 import { expireOld } from './run-choice.ts';
 import { startTimeOf } from './start-time.ts';
 import { findUndo } from './undo.ts';
+import { lxd } from '../../domain/base/phrase.ts';
 
 export interface RecoverRequest {
   readonly strategy: Strategy | null;
@@ -199,5 +200,5 @@ function incidentOf({ findings }: Diagnosis): Opening {
 
 function needsRollback(cluster: ClusterConfig): Refusal {
   const reason = { code: 'strategy-not-available', text: needsRollbackWords() } as const;
-  return refusalOf(cluster, [reason], '/lxd help recover');
+  return refusalOf(cluster, [reason], lxd('help recover'));
 }

@@ -25,6 +25,7 @@ import { visibleClusters } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
 import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, withoutMarks } from '../line/name-word.ts';
 import { suggest } from '../line/suggest.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 /** What a command is about, and its free text without the id that stood in it. */
 export interface RunAndWords {
@@ -104,7 +105,7 @@ function otherNamed(question: RunQuestion, { id }: Run, other: string, ids: read
   return renderRefusal(whichRunTitle(question.command), {
     cluster: null,
     reasons: [{ code: 'ambiguous-run', text: otherRunNamedWords(other, id) }],
-    next: `${question.command} ${id}`,
+    next: bare(`${question.command} ${id}`),
   });
 }
 
@@ -162,7 +163,7 @@ function byPrefix(runs: readonly Run[], id: string, command: string): Result<Run
       renderProblem({
         code: 'ambiguous-run',
         text: severalRunsBeginWords(id, matching),
-        next: `${command} ${first.id}`,
+        next: bare(`${command} ${first.id}`),
       }),
     );
   }
@@ -177,7 +178,7 @@ function unknownRun(id: string, near: string | null, command: string): Rendered 
   return renderProblem({
     code: 'unknown-run',
     text: noSuchRunWords(id, near),
-    next: near === null ? 'runs' : `${command} ${near}`,
+    next: bare(near === null ? 'runs' : `${command} ${near}`),
   });
 }
 
@@ -195,7 +196,7 @@ function onlyOneThatFits(
       renderRefusal(whichRunTitle(question.command), {
         cluster: null,
         reasons: [{ code: 'ambiguous-run', text: noneOfGroupWords(group.name, all) }],
-        next: `${question.command} ${all[0].id}`,
+        next: bare(`${question.command} ${all[0].id}`),
       }),
     );
   }
@@ -208,7 +209,7 @@ function onlyOneThatFits(
       renderRefusal(nothingToTitle(question.command), {
         cluster: null,
         reasons: [{ code: 'no-pending-run', text: noRunFitsWords(question.fits, runs[0]) }],
-        next: 'runs',
+        next: bare('runs'),
       }),
     );
   }
@@ -216,7 +217,7 @@ function onlyOneThatFits(
     renderRefusal(whichRunTitle(question.command), {
       cluster: null,
       reasons: [{ code: 'ambiguous-run', text: severalRunsFitWords(fitting) }],
-      next: `${question.command} ${first.id}`,
+      next: bare(`${question.command} ${first.id}`),
     }),
   );
 }
@@ -244,6 +245,6 @@ function whichWasRead(question: RunQuestion, pending: Run, other: Run): Rendered
   return renderRefusal(whichPlanTitle(question.command), {
     cluster: pending.cluster,
     reasons: [...linesOf(pending), ...linesOf(other)],
-    next: `${question.command} ${pending.id}`,
+    next: bare(`${question.command} ${pending.id}`),
   });
 }

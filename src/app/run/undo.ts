@@ -11,6 +11,7 @@ import { renderRefusal } from '../call/answer.ts';
 import { refusalOf } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
 import { chooseRun } from './run-choice.ts';
+import { lxd } from '../../domain/base/phrase.ts';
 
 const UNDONE = statesBefore('rolled-back');
 
@@ -21,7 +22,7 @@ export async function findUndo(call: Call, cluster: ClusterConfig, of: string): 
   const why = whyNot(run, cluster);
   if (why !== null) {
     const reason = { code: 'rollback-not-possible', text: noUndoWords(run, why) } as const;
-    return err(renderRefusal(notDone('undo', run.id), refusalOf(cluster, [reason], `/lxd runs ${run.id}`)));
+    return err(renderRefusal(notDone('undo', run.id), refusalOf(cluster, [reason], lxd(`runs ${run.id}`))));
   }
   const { givenUp } = run.plan;
   return ok({ run: run.id, count: highestReplaced(run), ...(givenUp === undefined ? {} : { givenUp }) });

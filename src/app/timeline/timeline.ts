@@ -17,6 +17,7 @@ import { isIdPrefix, readName, withoutMarks } from '../line/name-word.ts';
 import { fileOf, subjectOf, type Reported } from './report.ts';
 import { chooseRun } from '../run/run-choice.ts';
 import { suggest } from '../line/suggest.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 const MOST_SHOWN = 100;
 /** Of a file for a chat: while it is written nobody else is answered, which has to be over before anybody notices. */
@@ -75,7 +76,7 @@ async function find(call: Call, about: string | null): Promise<Found | null> {
   await answerProblem(call, {
     code: 'unknown-cluster',
     text: noTimelineWords(about, near),
-    next: `timeline ${near ?? names[0] ?? ''}`.trim(),
+    next: bare(`timeline ${near ?? names[0] ?? ''}`.trim()),
   });
   return null;
 }
@@ -143,7 +144,7 @@ async function postFile(call: Call, found: Found, format: ReportFormat): Promise
     await answerProblem(call, {
       code: 'internal',
       text: noPictureWords(file.error),
-      next: `timeline ${found.name === 'everything' ? '' : `${found.name} `}--format svg`,
+      next: bare(`timeline ${found.name === 'everything' ? '' : `${found.name} `}--format svg`),
     });
     return;
   }

@@ -16,6 +16,7 @@ import { findMemberMemory } from '../look/member-states.ts';
 import { findWatchSetting, isMuted, periodOf, scopeOf, saveWatchSetting, type WatchSetting } from './settings.ts';
 import { parseUntil } from './until.ts';
 import { findWatchState } from './watch-once.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export interface WatchLine {
   readonly act: 'on' | 'off' | 'list' | 'mute';
@@ -30,7 +31,7 @@ export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
     return answerProblem(call, {
       code: 'unknown-cluster',
       text: noClusterAloneWords(line.until),
-      next: 'watch list',
+      next: bare('watch list'),
     });
   }
   if (line.act === 'list') return list(call, line.cluster === null ? visible : [line.cluster]);
@@ -39,7 +40,7 @@ export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
     return answerProblem(call, {
       code: 'missing-argument',
       text: watchNeedsClusterWords(line.act),
-      next: `watch ${line.act} ${visible[0]?.name ?? '<cluster>'}`,
+      next: bare(`watch ${line.act} ${visible[0]?.name ?? '<cluster>'}`),
     });
   }
   const role = refusedRole(call.person, 'operate', cluster);

@@ -23,6 +23,7 @@ import { isConsoleAlone } from '../call/console-alone.ts';
 import { momentOf } from '../look/findings-memory.ts';
 import { announceEntry } from '../call/milestones.ts';
 import type { WatchDeps } from './deps.ts';
+import { commandWords } from '../../domain/finding/way.ts';
 
 const ACTOR = 'lockstep';
 const LONGEST_TITLE = 200;
@@ -67,7 +68,7 @@ async function tellTrouble(deps: WatchDeps, cluster: ClusterConfig, word: Said<'
   const entries = word.troubles.map((trouble): NewTimelineEntry => {
     const { finding } = trouble;
     return {
-      ...entryOf(cluster, incident, 'trouble', troubleWords(trouble, word.stuck)),
+      ...entryOf(cluster, incident, saysAbout('trouble', finding), troubleWords(trouble, word.stuck)),
       ...momentOf(finding, seen),
       finding: trouble.kind,
       members: trouble.members,
@@ -130,7 +131,7 @@ async function tellWarnings(deps: WatchDeps, cluster: ClusterConfig, { warnings 
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...entryOf(cluster, open, code, warningWords(cluster.name, warning)),
+      ...entryOf(cluster, open, saysAbout(code, warning.finding), warningWords(cluster.name, warning)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -160,18 +161,20 @@ async function tellEnd(deps: WatchDeps, cluster: ClusterConfig, word: Said<'over
     await deps.store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary }, moment });
     return;
   }
-  const note: NewTimelineEntry = { ...entryOf(cluster, incident, 'over', summary), happenedAt: word.goodSince };
+  const note: NewTimelineEntry = {
+    ...entryOf(cluster, incident, { code: 'over' }, summary),
+    happenedAt: word.goodSince,
+  };
   for (const entry of await appendOnce(deps, [note], word.goodSince)) {
     await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   }
 }
 
-function entryOf(
-  cluster: ClusterConfig,
-  incident: Incident | null,
-  code: WatchSays['code'],
-  text: string,
-): NewTimelineEntry {
+function saysAbout(code: WatchSays['code'], { way }: Finding): WatchSays {
+  return way.command === null ? { code } : { code, advises: commandWords(way.command) };
+}
+
+function entryOf(cluster: ClusterConfig, incident: Incident | null, says: WatchSays, text: string): NewTimelineEntry {
   return {
     happenedAt: 0,
     kind: 'watch-said',
@@ -182,7 +185,7 @@ function entryOf(
     actor: ACTOR,
     text,
     evidence: null,
-    says: [{ code }],
+    says: [says],
   };
 }
 
@@ -209,7 +212,7 @@ async function appendOnce(
 
 /** What it says of what, whatever the words: two with the same topic say the same. */
 function topicOf({ kind, says, finding, members }: NewTimelineEntry): string {
-  return canonicalJson({ kind, says, finding, members });
+  return canonicalJson({ kind, codes: says?.map(({ code }) => code), finding, members });
 }
 
 function cut(text: string, most: number): string {

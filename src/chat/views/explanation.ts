@@ -5,10 +5,10 @@
 import type { ExplanationData } from '../../domain/data.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
-import { actOf, causeOf, nextOf, titleOf } from '../../words/findings/index.ts';
+import { wayOf, causeOf, nextOf, titleOf } from '../../words/findings/index.ts';
 import { evidenceWords } from '../../words/evidence.ts';
 import { sentencesOf, listAll } from '../../words/grammar.ts';
-import { code, divider, heading, message, note, strong, text, wayParts } from '../build.ts';
+import { code, divider, heading, message, note, strong, text, phraseParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SIGN, shortTime } from '../../words/cards/values.ts';
 import { toneOf } from './status.ts';
@@ -69,7 +69,7 @@ function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDept
   return [
     heading(`${SEVERITY_SIGN[finding.severity]} ${titleOf(finding)}`),
     text(why),
-    text(strong(EXPLANATION_CARD.whatToDo()), ...wayParts({ ...finding.way, act: actOf(finding) })),
+    text(strong(EXPLANATION_CARD.whatToDo()), ...phraseParts(wayOf(finding))),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...(finding.members.length === 0 ? [] : [note(`About ${listAll(finding.members)}.`)]),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),

@@ -9,7 +9,7 @@ import { takesGlass } from '../../domain/plan/plan.ts';
 import { isAppointed, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { followUpWords } from '../../words/plans/index.ts';
 import { stageTitle } from '../../words/plans/stages.ts';
-import { toldApart } from '../../words/runs/run.ts';
+import { cardWords } from '../../words/runs/run.ts';
 import { stepWords } from '../../words/runs/step.ts';
 import { STRATEGY_WORDS } from '../../words/strategies.ts';
 import { backupBlocks, backupsOf } from './backups.ts';
@@ -25,7 +25,7 @@ import {
   strong,
   table,
   text,
-  withCommands,
+  phraseParts,
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
@@ -33,6 +33,7 @@ import { exactTexts } from './plan.ts';
 import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN } from '../../words/cards/values.ts';
 import { stepsOf, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
+import { plainText, startOf } from '../../domain/base/phrase.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -276,8 +277,11 @@ function toneOfState(state: RunState): Tone {
 /** What happened comes before the way; what to do next has a place of its own. On a card as much of it as fits. */
 function explanationBlocks({ explanation }: Run, lines: number = Infinity): readonly Block[] {
   // The reason of a rejection stands with who rejected.
-  const { told } = toldApart((explanation ?? []).filter((one) => one.code !== 'reason'));
-  return told === '' ? [] : [text(...withCommands(fitting(sentencesOf(told), lines).join(' ')))];
+  const told = cardWords((explanation ?? []).filter((one) => one.code !== 'reason'));
+  const sentences = sentencesOf(plainText(told));
+  const shown = fitting(sentences, lines);
+  const words = shown.length === sentences.length ? told : startOf(told, shown.join(' ').length);
+  return shown.length === 0 ? [] : [text(...phraseParts(words))];
 }
 
 /** As many rows as stages, however many members: the sign is that of the least finished. */

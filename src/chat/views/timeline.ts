@@ -18,12 +18,13 @@ import {
   table,
   text,
   time,
-  withCommands,
+  phraseParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { describeDuration } from '../../words/spans.ts';
 import { isoTime, shortTime } from '../../words/cards/values.ts';
 import { TIMELINE_CARD } from '../../words/cards/timeline.ts';
+import { joined, plainText } from '../../domain/base/phrase.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -236,7 +237,7 @@ function firstLine(evidence: string): string {
 
 /** One line in the thread of a card, which says the rest; the timeline has all of it. */
 export function milestoneMessage(entry: TimelineEntry): Message {
-  const line = shortened(`${entryWords(entry).told}${quoteOf(entry)}`, LONGEST_MILESTONE);
+  const line = shortened(`${plainText(entryWords(entry).told)}${quoteOf(entry)}`, LONGEST_MILESTONE);
   return message(line, toneOf(entry), [isLoud(entry) ? text(strong(line)) : text(line)]);
 }
 
@@ -246,11 +247,10 @@ const LONGEST_MILESTONE = 80;
 /** Of what has no card: all that is to be said of it, and the next act. */
 export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
   const { told: first, next } = entryWords(entry);
-  const told = `${first}${quoteOf(entry)}`;
-  // What people wrote, a note or a title, must not look like a command that Lockstep advises.
-  const parts = entry.kind === 'watch-said' ? withCommands(told) : [told];
+  const words = joined([first, quoteOf(entry)]);
+  const told = plainText(words);
   const blocks = [
-    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : parts)),
+    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : phraseParts(words))),
     ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
     ...(next === null ? [] : [nextWords(next)]),
   ];

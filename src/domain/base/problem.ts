@@ -1,4 +1,6 @@
 /** What Lockstep itself could not do. A code, text made elsewhere from it, and the next act. Refusals and findings are not problems. */
+import type { Phrase } from './phrase.ts';
+
 export const PROBLEM_CODES = [
   'unknown-command',
   'unknown-cluster',
@@ -34,5 +36,5 @@ export interface Problem {
   /** One sentence. */
   readonly text: string;
   /** The next act, a command where there is one. */
-  readonly next: string;
+  readonly next: Phrase;
 }

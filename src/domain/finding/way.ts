@@ -43,8 +43,3 @@ export function commandWords({ name, cluster, options }: WayCommand): string {
   );
   return [name, ...(cluster === null ? [] : [cluster]), ...words].join(' ');
 }
-
-/** `Wait for its end, then: status prod`; `prefix` is what stands before a command where it is typed. */
-export function describeWay({ act, command }: Way, prefix = ''): string {
-  return command === null ? act : `${act}: ${prefix}${commandWords(command)}`;
-}

@@ -7,6 +7,7 @@ import type { BackupPolicy } from '../facts/cluster.ts';
 import type { FollowUpSays, InstancesSays, LastingSays, OutageSays, RollbackSays, WarningSays } from '../says/plan.ts';
 import type { PlanFact } from '../says/plan-fact.ts';
 import type { TakenOver } from './take-over.ts';
+import type { Phrase } from '../base/phrase.ts';
 
 /** As they are offered; of several that could be planned the first is recommended. */
 export const STRATEGIES = [
@@ -338,7 +339,7 @@ export interface Refusal {
   readonly cluster: ClusterName | null;
   readonly reasons: readonly RefusalReason[];
   /** The next command or act, in words. */
-  readonly next: string;
+  readonly next: Phrase;
 }
 
 export type Planned =

@@ -6,6 +6,8 @@ import type { RunSays } from './run.ts';
 export interface WatchSays {
   /** `offer`: a warning that an upgrade answers. */
   readonly code: 'trouble' | 'warning' | 'offer' | 'over';
+  /** The command that the entry's text ends with. */
+  readonly advises?: string;
 }
 
 export type EntrySays = RunSays | IncidentSays | WatchSays;

@@ -9,6 +9,7 @@ import type { CountSays } from './access.ts';
 import type { ChangedSays } from './changed.ts';
 import type { EndSays, StartedOn } from './end.ts';
 import type { StepSays } from './step.ts';
+import type { WayCommand } from '../finding/way.ts';
 
 /** Its code says it all. */
 type Alone = unknown;
@@ -188,7 +189,7 @@ interface Ends {
   };
   'healing-back': { readonly thresholdS: number };
   'instances-started': { readonly started: readonly StartedOn[] };
-  'not-in-step': { readonly title: string; readonly next: string };
+  'not-in-step': { readonly title: string; readonly next: string; readonly command?: WayCommand };
   vouched: { readonly by: string; readonly steps: readonly StepKey[] };
   found: {
     readonly findings: readonly { readonly title: string; readonly severity: string }[];

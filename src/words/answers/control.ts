@@ -2,6 +2,7 @@
 import type { ClusterName, RunId } from '../../domain/base/ids.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { momentWords } from '../spans.ts';
+import { type Phrase, lxd, phrase } from '../../domain/base/phrase.ts';
 
 type Known = Pick<Run, 'id' | 'state'>;
 
@@ -39,11 +40,11 @@ export function runActiveWords(cluster: ClusterName, holder: Run, hold: Hold): s
 }
 
 /** What can be typed about it. */
-export function waysOutWords(run: RunId, hold: Hold): string {
+export function waysOutWords(run: RunId, hold: Hold): Phrase {
   return {
-    waits: `/lxd approve ${run}, or /lxd reject ${run}`,
-    works: `/lxd wait ${run}, or /lxd abort ${run}`,
-    paused: `/lxd resume ${run} retry, or /lxd abort ${run}`,
-    appointed: `/lxd abort ${run}, which calls it off`,
+    waits: phrase`${lxd(`approve ${run}`)}, or ${lxd(`reject ${run}`)}`,
+    works: phrase`${lxd(`wait ${run}`)}, or ${lxd(`abort ${run}`)}`,
+    paused: phrase`${lxd(`resume ${run} retry`)}, or ${lxd(`abort ${run}`)}`,
+    appointed: phrase`${lxd(`abort ${run}`)}, which calls it off`,
   }[hold];
 }

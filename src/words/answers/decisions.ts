@@ -2,6 +2,7 @@
 import type { RunId } from '../../domain/base/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { momentWords } from '../spans.ts';
+import { type Phrase, lxd } from '../../domain/base/phrase.ts';
 
 export function needsAnotherWords(run: RunId): string {
   return `Approved ${run}; it needs somebody else’s approval too.`;
@@ -36,10 +37,10 @@ export function confirmStopWords(stops: number): string {
 }
 
 /** What can be typed instead. */
-export function approveWithWords(run: RunId, by: { readonly stops: number } | 'glass'): string {
+export function approveWithWords(run: RunId, by: { readonly stops: number } | 'glass'): Phrase {
   return by === 'glass'
-    ? `/lxd approve ${run} --break-glass "reason"`
-    : `/lxd approve ${run} --confirm-stop ${by.stops}`;
+    ? lxd(`approve ${run} --break-glass "reason"`)
+    : lxd(`approve ${run} --confirm-stop ${by.stops}`);
 }
 
 export function unconfiguredWords(cluster: string): string {

@@ -1,8 +1,9 @@
 /** What is said of a message from a chat that somebody wants to keep in the timeline. */
 import type { Problem } from '../../domain/base/problem.ts';
+import { bare } from '../../domain/base/phrase.ts';
 
 export function noWordsInIt(): Pick<Problem, 'text' | 'next'> {
-  return { text: 'That message has no words, so nothing was noted.', next: 'incident note <what it shows>' };
+  return { text: 'That message has no words, so nothing was noted.', next: bare('incident note <what it shows>') };
 }
 
 export function noClusterForIt(): Pick<Problem, 'text' | 'next'> {

@@ -1,5 +1,6 @@
 /** Why there is nothing to upgrade to, or not with what the members were given; and what can be done. */
 import type { ClusterName, MemberName } from '../../domain/base/ids.ts';
+import { type Phrase, lxd, phrase } from '../../domain/base/phrase.ts';
 
 export type NoTarget =
   | { readonly of: 'several-architectures' }
@@ -32,16 +33,18 @@ export function noTargetWords(says: NoTarget): string {
   }
 }
 
-export function noTargetNext(cluster: ClusterName, says: NoTarget): string {
+export function noTargetNext(cluster: ClusterName, says: NoTarget): Phrase {
   switch (says.of) {
     case 'several-architectures':
-      return `Name the version: /lxd upgrade ${cluster} --to 5.21.4`;
+      return phrase`Name the version: ${lxd(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
-      return `Name its revision, as in /lxd upgrade ${cluster} --to 32455`;
+      return phrase`Name its revision, as in ${lxd(`upgrade ${cluster} --to 32455`)}`;
     case 'store-silent':
       return `Look on ${says.member ?? 'a member'}: snap refresh --list`;
     case 'there-already':
-      return says.isNewest ? `For another one: /lxd upgrade ${cluster} --to VERSION` : `/lxd status ${cluster}`;
+      return says.isNewest
+        ? phrase`For another one: ${lxd(`upgrade ${cluster} --to VERSION`)}`
+        : lxd(`status ${cluster}`);
     default:
       return says satisfies never;
   }
@@ -52,6 +55,6 @@ export function otherFileWords(member: MemberName): string {
 }
 
 /** What the new LXD lacks stands in the reason, with the command for it. */
-export function mendFirstWords(cluster: ClusterName): string {
-  return `Do that, and ask again: /lxd upgrade ${cluster}`;
+export function mendFirstWords(cluster: ClusterName): Phrase {
+  return phrase`Do that, and ask again: ${lxd(`upgrade ${cluster}`)}`;
 }

@@ -1,7 +1,8 @@
 /** What somebody does next who may not, or not now. */
 import type { RefusalReason } from '../../domain/plan/plan.ts';
+import { type Phrase, lxd, phrase } from '../../domain/base/phrase.ts';
 
-export function wayForwardWords(cluster: string, reasons: readonly RefusalReason[]): string {
+export function wayForwardWords(cluster: string, reasons: readonly RefusalReason[]): Phrase {
   const code = reasons[0]?.code;
   if (code === 'own-approval') {
     // Who that is stands with the reason.
@@ -13,5 +14,5 @@ export function wayForwardWords(cluster: string, reasons: readonly RefusalReason
   if (code === 'outside-change-window') {
     return 'Wait for the window, or let a person named for break-glass approve with --break-glass "reason".';
   }
-  return `Ask a person who may, or type /lxd status ${cluster}.`;
+  return phrase`Ask a person who may, or type ${lxd(`status ${cluster}`)}.`;
 }

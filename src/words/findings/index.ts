@@ -1,7 +1,6 @@
 /** What is said of a finding. Whoever shows one asks here, so that a sentence is made where somebody reads it. */
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { Told } from '../../domain/says/index.ts';
-import { describeWay } from '../../domain/finding/way.ts';
 import { actWords } from '../acts.ts';
 import { DAEMON_WORDS } from './daemon.ts';
 import { HOST_WORDS } from './host.ts';
@@ -16,6 +15,8 @@ import { SNAP_WORDS } from './snap.ts';
 import { STALE_WORDS } from './stale.ts';
 import { VERSION_WORDS } from './versions.ts';
 import type { FindingWords, WordsOf } from './types.ts';
+import { bare, type Phrase, plainText, phrase } from '../../domain/base/phrase.ts';
+import { commandWords } from '../../domain/finding/way.ts';
 
 const WORDS: WordsOf<Told['kind']> = {
   ...VERSION_WORDS,
@@ -53,11 +54,16 @@ export function causeOf(finding: Finding): string {
 }
 
 /** What a person does next, without the command that follows and without a full stop. */
-export function actOf({ way }: Pick<Finding, 'way'>): string {
+export function actOf({ way }: Pick<Finding, 'way'>): Phrase {
   return 'kind' in way.act ? wordsOf(way.act).act : actWords(way.act);
 }
 
-/** The act and its command; `prefix` is what stands before a command where it is typed. */
-export function nextOf({ way }: Pick<Finding, 'way'>, prefix = ''): string {
-  return describeWay({ ...way, act: actOf({ way }) }, prefix);
+/** `Wait for its end, then: status prod`; `typed` says how the command stands in plain text. */
+export function wayOf({ way }: Pick<Finding, 'way'>, typed: (line: string) => Phrase = bare): Phrase {
+  const act = actOf({ way });
+  return way.command === null ? act : phrase`${act}: ${typed(commandWords(way.command))}`;
+}
+
+export function nextOf(finding: Pick<Finding, 'way'>): string {
+  return plainText(wayOf(finding));
 }

@@ -86,7 +86,7 @@ export const QUORUM_WORDS: WordsOf<'quorum-lost' | 'heartbeat-stale' | 'database
         areOthersFresh
           ? `When it lasts, the members can't reach each other on the cluster's network, or their clocks differ.`
           : isStart
-            ? `No member's heartbeat is fresh: all were started just now.`
+            ? `No member's heartbeat is fresh, as after a start or a change of leader.`
             : `No member's heartbeat is fresh, and no start explains it: nobody sends them, so the cluster has no working leader, or the leader reaches nobody. ` +
               `The cluster takes every member for offline then, also for moving instances.`,
       ),

@@ -13,9 +13,12 @@ import { laterWords } from '../later.ts';
 import { startedWords, unmetWords } from './end.ts';
 import { stepWords } from './step.ts';
 import { shortTime } from '../cards/values.ts';
+import { listOf } from '../grammar.ts';
+import { commandWords } from '../../domain/finding/way.ts';
+import { type Phrase, lxd, bare, joined, plainText, phrase } from '../../domain/base/phrase.ts';
 
 export function runWords(says: readonly RunSays[]): string {
-  return says.map((one) => (isWay(one) ? `Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
+  return says.map((one) => plainText(isWay(one) ? phrase`Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
 }
 
 /** Why the run stands where it does, with what to do next. */
@@ -23,23 +26,46 @@ export function explanationWords({ explanation }: Pick<Run, 'explanation'>): str
   return explanation === null ? null : runWords(explanation);
 }
 
-export interface Told {
-  readonly told: string;
+interface Told {
+  readonly told: Phrase;
   /** What to do next, without `Next:`. */
-  readonly next: string | null;
+  readonly next: Phrase | null;
 }
 
-/** For who has a place of its own for what to do next. */
-export function toldApart(says: readonly RunSays[]): Told {
-  const ways = says.filter(isWay).map(wayWords);
-  const told = runWords(says.filter((one) => !isWay(one)));
-  return { told, next: ways.length === 0 ? null : ways.join(' ') };
+/** On a run's card, where buttons say what to do next: a step by its title, and once for all members on which it went the same way. */
+export function cardWords(says: readonly RunSays[]): Phrase {
+  const open = says.filter((one) => one.code === 'step-open');
+  const sentences = says.flatMap((one): readonly Phrase[] => {
+    if (isWay(one)) return [];
+    if (one.code !== 'step-open') return [sentenceWords(one)];
+    const alike = open.filter((other) => endKeyOf(other) === endKeyOf(one));
+    return alike[0] === one
+      ? [`${stepEndWords(one, listOf(alike.map(({ member }) => member)))}: ${noteWords(one)}.`]
+      : [];
+  });
+  return joined(sentences, ' ');
+}
+
+function endKeyOf({ id, state, note }: RunFacts['step-open']): string {
+  return JSON.stringify([id, state, note]);
+}
+
+function stepEndWords({ title, state }: RunFacts['step-open'], where: string): string {
+  return state === 'failed' ? `"${title}" failed on ${where}` : `"${title}" on ${where} is ${state}`;
+}
+
+function noteWords({ note }: RunFacts['step-open']): string {
+  return note === null ? 'no reason given' : stepWords(note);
 }
 
 /** An entry is shown as it was written, but for what to do next. */
 export function entryWords(entry: TimelineEntry): Told {
-  const { told, next } = toldApart(saysOf(entry).filter(isOfRun));
-  return next === null ? { told: entry.text, next } : { told, next };
+  const says = saysOf(entry).filter(isOfRun);
+  const ways = says.filter(isWay).map(wayWords);
+  if (ways.length > 0) return { told: runWords(says.filter((one) => !isWay(one))), next: joined(ways, ' ') };
+  const [advised] = saysOf(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
+  const told = advised === undefined ? entry.text : joined([entry.text.slice(0, -advised.length), bare(advised)]);
+  return { told, next: null };
 }
 
 const OF_OTHERS: Readonly<Record<Exclude<EntrySays, RunSays>['code'], true>> = {
@@ -64,16 +90,16 @@ function isWay(says: RunSays): says is RunSays<WayCode> {
   return Object.hasOwn(WAYS, says.code);
 }
 
-function wayWords<C extends WayCode>(says: RunSays<C>): string {
+function wayWords<C extends WayCode>(says: RunSays<C>): Phrase {
   return WAYS[says.code](says);
 }
 
-function sentenceWords<C extends SentenceCode>(says: RunSays<C>): string {
+function sentenceWords<C extends SentenceCode>(says: RunSays<C>): Phrase {
   return Object.hasOwn(WORDS, says.code) ? WORDS[says.code](says) : laterWords(says);
 }
 
 type SentenceCode = Exclude<keyof RunFacts, WayCode>;
-type WordsFor<Code extends keyof RunFacts> = { readonly [C in Code]: (says: RunSays<C>) => string };
+type WordsFor<Code extends keyof RunFacts> = { readonly [C in Code]: (says: RunSays<C>) => Phrase };
 
 const STANDS: Readonly<Record<RunFacts['stands']['as'], string>> = {
   paused: 'is paused.',
@@ -98,12 +124,12 @@ const COPY = 'The data of Lockstep was put back from an earlier copy.';
 
 const WAYS: WordsFor<WayCode> = {
   decide: ({ run, canBeDone }) => {
-    const [retry, done, abort] = [`/lxd resume ${run} retry`, `/lxd resume ${run} done`, `/lxd abort ${run}`];
-    if (canBeDone === null) return `${retry}, or ${abort}`;
-    return canBeDone ? `${retry}, ${done}, or ${abort}` : `${retry} or ${abort}`;
+    const [retry, done, abort] = [lxd(`resume ${run} retry`), lxd(`resume ${run} done`), lxd(`abort ${run}`)];
+    if (canBeDone === null) return phrase`${retry}, or ${abort}`;
+    return canBeDone ? phrase`${retry}, ${done}, or ${abort}` : phrase`${retry} or ${abort}`;
   },
-  look: ({ cluster }) => `/lxd status ${cluster}`,
-  recover: ({ cluster }) => `/lxd recover ${cluster}`,
+  look: ({ cluster }) => lxd(`status ${cluster}`),
+  recover: ({ cluster }) => lxd(`recover ${cluster}`),
   'way-text': ({ text }) => text,
 };
 
@@ -178,10 +204,7 @@ const WORDS: WordsFor<SentenceCode> = {
     return ahead.length === 0 ? first : `${first} Not begun: ${quoted(ahead)}.`;
   },
   // The step in words first; its id is what the table and the commands call it.
-  'step-open': ({ id, member, title, state, note }) => {
-    const end = state === 'failed' ? `failed on ${member}` : `on ${member} is ${state}`;
-    return `"${title}" ${end} (${id}): ${note === null ? 'no reason given' : stepWords(note)}.`;
-  },
+  'step-open': (step) => `${stepEndWords(step, step.member)} (${step.id}): ${noteWords(step)}.`,
   'end-missed': () => 'Every step was done, and the end is not what was planned.',
   unmet: ({ unmet }) => unmetWords(unmet),
   more: ({ count }) => `And ${count} more.`,
@@ -217,7 +240,7 @@ const WORDS: WordsFor<SentenceCode> = {
   'healing-left-off': ({ thresholdS }) =>
     `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${healingByHand(thresholdS)} (a resumed run does so itself after its verification).`,
   'upgrade-split': ({ cluster, have, lack, revision }) =>
-    `The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}: they have to agree. Bring all there with a retry, or take all back: abort this run, then /lxd upgrade ${cluster} --to ${revision ?? 'REVISION'}. Decide within half an hour: then LXD may refresh itself on those that serve`,
+    phrase`The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}: they have to agree. Bring all there with a retry, or take all back: abort this run, then ${lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`)}. Decide within half an hour: then LXD may refresh itself on those that serve`,
   'upgrade-left': ({ members }) =>
     `What the upgrade had prepared could not be put back on ${members.join(', ')}. The store opens there by itself within half an hour; at once with: sudo snap unset system store.access`,
 
@@ -225,7 +248,8 @@ const WORDS: WordsFor<SentenceCode> = {
   verified: verifiedWords,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold is ${thresholdS} s again.`,
   'instances-started': ({ started }) => startedWords(started),
-  'not-in-step': ({ title, next }) => `The cluster is not in step yet: ${title}. ${next}.`,
+  'not-in-step': ({ title, next, command }) =>
+    phrase`The cluster is not in step yet: ${title}. ${command === undefined ? next : phrase`${next}: ${lxd(commandWords(command))}`}.`,
   vouched: ({ by, steps }) =>
     `Done on the word of ${by}, not seen by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
   found: ({ findings, more }) => {
@@ -235,7 +259,7 @@ const WORDS: WordsFor<SentenceCode> = {
   },
 
   'draft-again': ({ cluster, strategy }) =>
-    `Draft it again: /lxd ${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`,
+    phrase`Draft it again: ${lxd(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
   reason: ({ text }) => text,
   text: ({ text }) => text,
 };

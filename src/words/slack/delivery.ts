@@ -1,4 +1,5 @@
 /** What is said beside a message that Slack took only in part, or in another place. Arguments come escaped. */
+import { verb } from '../grammar.ts';
 
 export function otherWayToFiles(mayInvite: boolean): string {
   const invite = mayInvite ? 'invite the bot with /invite @lockstep and ask again, or ' : '';
@@ -10,13 +11,14 @@ export const SLACK_DELIVERY = {
   filesFailed: (files: string, reason: string) => `Could not send ${files}: ${reason}`,
   textEnds: (texts: number) => `the end of ${texts === 1 ? 'one text' : `${texts} texts`}`,
   allButThis: () => 'everything but this line',
-  notShown: (parts: string, more: string) => `Not shown here: ${parts}${more}.`,
+  notShown: (parts: readonly string[], more: number) =>
+    `Not shown here: ${parts.join(', ')}${more === 0 ? '' : ` and ${more} more`}.`,
   wholeInConsole: (notShown: string) => `${notShown} The console shows all of it.`,
   wholeBy: (notShown: string, command: string) => `${notShown} All of it: ${command}`,
-  sincePrivate: () => 'since only you see this answer',
-  sinceAbsent: () => 'since the bot is not in this channel',
-  sentDirectly: (files: string, verb: string, person: string, why: string) =>
-    `${files} ${verb} as a direct message${person}, ${why}.`,
+  sentPrivately: (files: string, count: number) =>
+    `${files} ${verb(count, 'comes', 'come')} as a direct message, since only you see this answer.`,
+  sentWhileAbsent: (files: string, count: number, person: string | null) =>
+    `${files} ${verb(count, 'comes', 'come')} as a direct message${person === null ? '' : ` to ${person}`}, since the bot is not in this channel.`,
   askedFor: (files: string) => `What you asked for: ${files}`,
   couldNotSend: () => 'Could not send ',
   notSentDirectly: (files: string) => `Could not send ${files} directly.`,
@@ -24,7 +26,8 @@ export const SLACK_DELIVERY = {
     'The bot is not in this channel, so this answer can’t be kept up to date. Invite it: `/invite @lockstep`',
   frozen: (reason: string) => `This answer can’t be kept up to date. ${reason}`,
   invite: () => 'Invite it there: `/invite @lockstep`',
-  elsewhere: (place: string, next: string) => `Here, since the bot can’t write in${place}. ${next}`,
+  elsewhere: (channel: string | null, next: string) =>
+    `Here, since the bot can’t write in ${channel ?? 'the channel'}. ${next}`,
   noRootYet: () => 'The card that it belongs to has no place in the channel yet.',
   noId: () => 'Slack took the message and named no id for it.',
   nameless: () => 'without a name',
