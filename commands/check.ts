@@ -1,5 +1,5 @@
 /** Before a change: would moving to that version strand the cluster? */
-import { checkBeforeMove } from '../src/app/look/check.ts';
+import { checkBeforeMove } from '../src/app/look/before-move.ts';
 import { defineCommand, requiredArgument, requiredOption } from '../src/app/call/registry.ts';
 
 export const check = defineCommand({

@@ -5,7 +5,7 @@
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { saysOf } from '../domain/timeline/older-texts.ts';
-import { loadRun, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 
 /** A later start would be one for which nobody is there any more. */
 const LATEST_MS = 5 * 60_000;
@@ -39,7 +39,7 @@ export async function awaitStart(context: RunContext): Promise<boolean> {
 
 /** In ms; null when it is not waited for any more. */
 async function untilStart(context: RunContext): Promise<number | null> {
-  const run = await loadRun(context);
+  const run = await context.journal.read();
   if (run.state !== 'approved') return null;
   const left = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (left > 0 && left <= WORD_BEFORE_MS) await sayIfNews(context, run);

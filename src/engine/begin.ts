@@ -14,7 +14,7 @@ import { startRecordOf } from '../domain/verify/index.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import { changedWords } from '../words/changed.ts';
 import { missedStart } from './appointment.ts';
-import { loadRun, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import { giveBack, hold, START_NEED_MS } from './hold.ts';
 import { lookAgain, planInputOf, type Seen } from './look-again.ts';
 import { saveStart } from './start-record.ts';
@@ -35,14 +35,14 @@ export async function begin(context: RunContext, run: Run): Promise<Begun> {
   if (run.state !== 'approved') return { isOurs: false, run };
   if (run.abortRequestedBy !== null) return abortBeforeStart(context, run);
   if (digest(run.plan, run.compiled) !== run.digest) {
-    return goStale(context, [{ code: 'digest-differs' }]);
+    return goStale(context, run, [{ code: 'digest-differs' }]);
   }
   if (run.codeVersion !== context.deps.codeVersion) {
     const now = context.deps.codeVersion;
-    return goStale(context, [{ code: 'other-version', did: 'drafted', by: run.codeVersion, now }]);
+    return goStale(context, run, [{ code: 'other-version', did: 'drafted', by: run.codeVersion, now }]);
   }
   const untimely = run.plan.startsAt === undefined ? null : whyUntimely(context, run);
-  return untimely === null ? enterHeld(context, run) : goStale(context, [untimely]);
+  return untimely === null ? enterHeld(context, run) : goStale(context, run, [untimely]);
 }
 
 /** The window may have been set anew since the moment was agreed on. */
@@ -59,14 +59,14 @@ async function enterHeld(context: RunContext, run: Run): Promise<Begun> {
     // Before the members are taken: nobody is outranked, and nobody kept out, for a plan that nobody approves any more.
     const lapsed = await context.deps.whyLapsed(run);
     if (lapsed !== null)
-      return goStale(context, [{ code: 'approvals-lapsed', ...lapsed }, ...(await leave(context, run))]);
+      return goStale(context, run, [{ code: 'approvals-lapsed', ...lapsed }, ...(await leave(context, run))]);
     const { refused, silent } = await hold(context, run, START_NEED_MS, run.plan.takesOver);
-    if (refused.length > 0) return goStale(context, refused);
+    if (refused.length > 0) return goStale(context, run, refused);
     const seen = await lookAgain(context);
     const change = changeSince(context, run, seen, silent);
     if (change === null) return enter(context, run, seen);
     if (clock.nowMs() >= until || (!change.mayBlur && change.topic === before)) {
-      return goStale(context, [change.what, ...(await leave(context, run))]);
+      return goStale(context, run, [change.what, ...(await leave(context, run))]);
     }
     before = change.topic;
     await timers.sleep(PAUSE_MS, context.draining);
@@ -125,12 +125,11 @@ async function enter(context: RunContext, run: Run, seen: Seen): Promise<Begun> 
 
 /** Whoever started it in the meantime needs the markers: they are that run's, not this start's. */
 async function leave(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  return (await loadRun(context)).state === 'running' ? [] : giveBack(context, run);
+  return (await context.journal.read()).state === 'running' ? [] : giveBack(context, run);
 }
 
-async function goStale(context: RunContext, why: readonly RunSays[]): Promise<Begun> {
+async function goStale(context: RunContext, { strategy }: Run, why: readonly RunSays[]): Promise<Begun> {
   const { journal, id, cluster } = context;
-  const { strategy } = await loadRun(context);
   const explanation: readonly RunSays[] = [
     ...why,
     { code: 'nothing-changed' },

@@ -2,17 +2,18 @@
  * How a run stops: paused for a person, failed before it changed anything, or aborted. Owns what is told of it: why, what is
  * left, and what can be typed next.
  */
-import type { PlanStep } from '../domain/plan/plan.ts';
 import { takesVerdict, type Run, type StepRecord } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import type { NewTimelineEntry } from '../domain/timeline/timeline.ts';
 import { changesMember, verbOf } from '../domain/plan/verb.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import { stepTitle } from '../words/plans/stages.ts';
-import { leftBy, removeOwnPatch } from './clean-up.ts';
+import { leftBy } from '../domain/run/left-behind.ts';
+import { removeOwnPatch } from './clean-up.ts';
 import { findLost, keptOut } from './hold.ts';
 import { leaveMembers } from './leave.ts';
-import { loadRun, recordOf, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
+import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
 /** Its own unconsumed patch is removed first: a pause may last, and the file must not act meanwhile. */
 export async function pauseRun(
@@ -21,7 +22,7 @@ export async function pauseRun(
   entries: readonly NewTimelineEntry[] = [],
 ): Promise<Run> {
   const { journal, id } = context;
-  const run = await loadRun(context);
+  const run = await context.journal.read();
   const left = await leftOf(context, run);
   const next = nextOf(run);
   const explanation = [...why, ...left, ...keptOut(context), next];
@@ -65,12 +66,16 @@ async function abortIfAsked(context: RunContext, run: Run, known: readonly RunSa
  * A step did not succeed: `failed` when nothing was changed on any member, else a pause. What a person can clear in a moment, as an open
  * session, is a pause too: the approval goes on counting.
  */
-export async function stopAtSteps(context: RunContext, steps: readonly PlanStep[]): Promise<Run> {
-  const run = await loadRun(context);
-  const failing = steps.map((step) => recordOf(run, step)).filter(({ state }) => state !== 'done');
+export async function stopAtSteps(context: RunContext, run: Run, steps: readonly RunStep[]): Promise<Run> {
+  const all = stepsOf(run);
+  const tried = new Set(steps.map(({ key }) => key));
+  const failing = all
+    .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
+    .map(({ record }) => record);
+  const hasChanged = all.some((step) => changesMember(VERBS, step) && step.record.attempts > 0);
   const why = failing.map((record) => whyOf(run, record));
   const mayClear = steps.some((step) => verbOf(VERBS, step)?.mayClear);
-  if (mayClear || failing.some(({ state }) => state === 'unknown') || hasChanged(run)) {
+  if (mayClear || failing.some(({ state }) => state === 'unknown') || hasChanged) {
     return pauseRun(context, why);
   }
   const { journal } = context;
@@ -117,11 +122,4 @@ export async function abortRun(context: RunContext, run: Run): Promise<Run> {
 
 async function leftOf(context: RunContext, run: Run): Promise<readonly RunSays[]> {
   return [...(await removeOwnPatch(context, run)), ...leftBy(run)];
-}
-
-/** Whether a step that changes a member was ever sent. */
-function hasChanged(run: Run): boolean {
-  return run.plan.stages
-    .flatMap(({ steps }) => steps)
-    .some((step) => changesMember(VERBS, step) && recordOf(run, step).attempts > 0);
 }

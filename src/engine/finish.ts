@@ -21,10 +21,8 @@ import type { Undone } from '../ports/store.ts';
 import { actOf, titleOf } from '../words/findings/index.ts';
 import { followUpWords } from '../words/plans/index.ts';
 import { mitigatedWords } from '../words/runs/end.ts';
-import { loadRun, type RunContext } from './context.ts';
-import { holdLeftBy } from './clean-up.ts';
+import type { RunContext } from './context.ts';
 import { foundIn } from './found.ts';
-import { runAfterVerify, stepsAfterVerify } from './after-verify.ts';
 import { abortRun, pauseIfLost, pauseRun, stopAtSteps } from './end.ts';
 import { createJournal } from './journal.ts';
 import { giveBack, hasOutlived, hold, VERIFY_NEED_MS } from './hold.ts';
@@ -32,6 +30,8 @@ import { lookAgain, type Seen } from './look-again.ts';
 import { pruneBackups } from './prune.ts';
 import { findStart } from './start-record.ts';
 import { plainText } from '../domain/base/phrase.ts';
+import { leftBy } from '../domain/run/left-behind.ts';
+import { openSteps, runSteps } from './step.ts';
 
 /** Between two looks while members come up. */
 const PROBE_EVERY_MS = 2_000;
@@ -49,12 +49,13 @@ export async function finish(context: RunContext, run: Run): Promise<Run> {
   const begun = deps.clock.nowMs();
   let history = beginHistory(start);
   for (;;) {
-    const now = await loadRun(context);
+    const now = await context.journal.read();
     if (draining.aborted) return now;
     if (now.abortRequestedBy !== null) return abortRun(context, now);
     const seen = await lookAgain(context);
     history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
-    const due = stepsAfterVerify(context, now);
+    // Such as automatic healing, which goes back when every member serves and never before.
+    const due = openSteps(context, now).filter(({ stage }) => stage.after === 'verify');
     const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
     if (met && due.length === 0)
       return (
@@ -65,13 +66,14 @@ export async function finish(context: RunContext, run: Run): Promise<Run> {
       const { refused } = await hold(context, run, VERIFY_NEED_MS);
       if (refused.length > 0) return pauseRun(context, refused);
       // Verified so far; what is put back now is asked for by the next look.
-      if (await runAfterVerify(context, now, due)) continue;
-      if (draining.aborted || (await loadRun(context)).abortRequestedBy !== null || hasOutlived(context)) continue;
-      return stopAtSteps(context, due);
+      if (await runSteps(context, now, due)) continue;
+      const after = await context.journal.read();
+      if (draining.aborted || after.abortRequestedBy !== null || hasOutlived(context)) continue;
+      return stopAtSteps(context, after, due);
     }
     if (unmet.some(({ lasting }) => lasting) || isOver(context, history, begun, seen)) return giveUp(context, unmet);
     const pause = history.allReadyAt === null ? PROBE_EVERY_MS : PROBE_READY_MS;
-    if ((await deps.timers.sleep(pause, draining)) === 'aborted') return loadRun(context);
+    if ((await deps.timers.sleep(pause, draining)) === 'aborted') return context.journal.read();
   }
 }
 
@@ -117,7 +119,7 @@ async function succeed(context: RunContext, run: Run, { known, diagnosis }: Ende
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
-  const kept = holdLeftBy(run);
+  const kept = leftBy(run).filter(({ code }) => code === 'refreshes-held');
   const vouched = vouchedFor(VERBS, run);
   const state = vouched.length === 0 ? 'succeeded' : 'accepted';
   const says = [...verifiedEnd(context, run, kept.length > 0), ...known, ...kept];

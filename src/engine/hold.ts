@@ -9,7 +9,8 @@ import { requireRunId, type MemberName, type RunId } from '../domain/base/ids.ts
 import type { RunSays } from '../domain/says/run.ts';
 import type { TakenOver } from '../domain/plan/take-over.ts';
 import type { Store } from '../ports/store.ts';
-import { execLimitMs, type RunContext } from './context.ts';
+import { execLimitMs } from './send.ts';
+import type { RunContext } from './context.ts';
 
 /** Every attempt of the longest step, and what is looked at in between. */
 const ATTEMPTS = 3;

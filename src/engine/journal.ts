@@ -55,6 +55,8 @@ interface Moved {
 export interface Journal {
   /** Its text is made now: an entry is read as it was written. */
   entry(kind: TimelineKind, says: RunSays | readonly RunSays[], details?: EntryDetails): NewTimelineEntry;
+  /** The run as the store has it now. Others write to it, too: steps that go side by side, and a person who asks to abort. */
+  read(): Promise<Run>;
   move(move: Move): Promise<Moved>;
   /** Entries that belong to no change of the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
@@ -91,6 +93,11 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
         ...(sighting === null ? {} : { state: sighting.state, since: sighting.since }),
         says,
       };
+    },
+    async read() {
+      const now = await store.findRun(run.id);
+      if (now === null) throw new Error(`run ${run.id} is not in the store`);
+      return now;
     },
     async move({
       to,

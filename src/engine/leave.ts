@@ -5,8 +5,8 @@
 import type { PlanStep } from '../domain/plan/plan.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
-import { stepsOf } from './clean-up.ts';
-import { recordOf, textOf, type RunContext } from './context.ts';
+import { stepsOf } from '../domain/run/steps.ts';
+import type { RunContext } from './context.ts';
 import { giveBack } from './hold.ts';
 import { sendLook, sendStep } from './send.ts';
 
@@ -16,9 +16,12 @@ export async function leaveMembers(context: RunContext, run: Run): Promise<reado
 }
 
 async function tidyUp(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  const prepared = stepsOf(run, 'prepare-upgrade').filter((step) => recordOf(run, step).attempts > 0);
-  const due = stepsOf(run, 'tidy-upgrade').filter(
-    (step) => recordOf(run, step).state !== 'done' && prepared.some(({ member }) => member === step.member),
+  const steps = stepsOf(run);
+  const prepared = steps
+    .filter(({ call, record }) => call.kind === 'prepare-upgrade' && record.attempts > 0)
+    .map(({ member }) => member);
+  const due = steps.filter(
+    ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
   );
   const tidied = await Promise.all(due.map(async (step) => ({ step, isDone: await tidy(context, run, step) })));
   const left = tidied.filter(({ isDone }) => !isDone).map(({ step }) => step.member);
@@ -28,6 +31,6 @@ async function tidyUp(context: RunContext, run: Run): Promise<readonly RunSays[]
 async function tidy(context: RunContext, run: Run, step: PlanStep): Promise<boolean> {
   const seen = await sendLook(context, step);
   if (seen.kind === 'done') return true;
-  const sent = await sendStep(context, step, textOf(run, step));
+  const sent = await sendStep(context, run, step);
   return sent.kind === 'done';
 }

@@ -5,12 +5,12 @@
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { StoreError } from '../ports/store.ts';
-import { loadRun, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import { pauseRun } from './end.ts';
 
 /** Rejects when not even that can be written. */
 export async function settleWithoutWorker(context: RunContext, cause: unknown): Promise<Run> {
-  const run = await loadRun(context);
+  const run = await context.journal.read();
   const problem = cause instanceof StoreError ? cause.problem.text : null;
   const why: readonly RunSays[] = [{ code: 'worker-lost', problem, wasRunning: run.state === 'running' }];
   if (run.state === 'approved') return leave(context, run, 'stale', [...why, { code: 'nothing-changed' }]);

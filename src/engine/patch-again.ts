@@ -3,30 +3,34 @@
  * patch is written again, at most three times; the decision rests on a fresh probe, never on the waiting alone.
  */
 import type { Run } from '../domain/run/run.ts';
-import { stepsOf } from './clean-up.ts';
-import { keyOf, recordOf, type RunContext } from './context.ts';
+import { stepsOf, type RunStep } from '../domain/run/steps.ts';
+import type { RunContext } from './context.ts';
 import { lookAgain } from './look-again.ts';
 
 const MOST_WRITES = 4;
 
 /** True when it is proven; then the steps that write and wait are marked to run again. */
 export async function preparePatchAgain(context: RunContext, run: Run): Promise<boolean> {
-  const writing = stepsOf(run, 'write-patch');
-  const wasWritten = writing.length > 0 && writing.every((step) => recordOf(run, step).state === 'done');
-  if (!wasWritten || writing.some((step) => recordOf(run, step).attempts >= MOST_WRITES)) return false;
-  if (!(await isGoneWithoutEffect(context, run))) return false;
+  const steps = stepsOf(run);
+  const writing = steps.filter(({ call }) => call.kind === 'write-patch');
+  const wasWritten = writing.length > 0 && writing.every((step) => step.record.state === 'done');
+  if (!wasWritten || writing.some((step) => step.record.attempts >= MOST_WRITES)) return false;
+  if (!(await isGoneWithoutEffect(context, run, writing))) return false;
   const { journal } = context;
   await journal.note([journal.entry('note', { code: 'patch-again' })]);
-  const again = [...writing, ...stepsOf(run, 'await-patch-consumed'), ...stepsOf(run, 'await-ready')];
-  for (const step of again) if (recordOf(run, step).attempts > 0) context.again.add(keyOf(step));
+  const again = [
+    ...writing,
+    ...steps.filter(({ call }) => call.kind === 'await-patch-consumed' || call.kind === 'await-ready'),
+  ];
+  for (const step of again) if (step.record.attempts > 0) context.again.add(step.key);
   return true;
 }
 
-async function isGoneWithoutEffect(context: RunContext, run: Run): Promise<boolean> {
+async function isGoneWithoutEffect(context: RunContext, run: Run, writing: readonly RunStep[]): Promise<boolean> {
   const { observation, diagnosis } = await lookAgain(context);
   // Nothing was written on the member that was given up.
   const members = observation.members.filter(({ member }) => member !== run.plan.givenUp?.member);
-  const call = stepsOf(run, 'write-patch')[0]?.call;
+  const call = writing[0]?.call;
   if (call?.kind !== 'write-patch' || diagnosis.rows === null) return false;
   const { rowIds, oldCounts } = call.patch;
   const rows = diagnosis.rows.rows.filter(({ id }) => rowIds.includes(id));

@@ -7,16 +7,17 @@ import type { PlanStep } from '../domain/plan/plan.ts';
 import { takesVerdict, type Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
-import { keyOf, loadRun, recordOf, type RunContext } from './context.ts';
-import { leftBy } from './clean-up.ts';
+import type { RunContext } from './context.ts';
+import { leftBy } from '../domain/run/left-behind.ts';
 import { foundIn } from './found.ts';
 import { leaveMembers } from './leave.ts';
 import { lookAgain } from './look-again.ts';
 import { preparePatchAgain } from './patch-again.ts';
 import type { ResumeRequest } from './deps.ts';
+import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
 export async function applyVerdict(context: RunContext, request: ResumeRequest): Promise<Run> {
-  const run = await loadRun(context);
+  const run = await context.journal.read();
   if (run.state !== 'paused' || !takesVerdict(run, request)) return run;
   if (request.onlyLight === true && weighs(VERBS, run, request)) return run;
   const open = chosenSteps(run, request);
@@ -25,15 +26,15 @@ export async function applyVerdict(context: RunContext, request: ResumeRequest):
   if (request.verdict === 'done') for (const step of open) await takeAsDone(context, step, request.by);
   const resumed = await enter(context, run, request, open);
   if (resumed.state !== 'running') return resumed;
-  if (request.verdict === 'retry') for (const step of open) context.again.add(keyOf(step));
+  if (request.verdict === 'retry') for (const step of open) context.again.add(step.key);
   // A pause removed our own file: if LXD had not taken it, waiting for its effect would be in vain.
   if (request.verdict === 'retry') await preparePatchAgain(context, resumed);
   return resumed;
 }
 
-function chosenSteps(run: Run, request: ResumeRequest): readonly PlanStep[] {
+function chosenSteps(run: Run, request: ResumeRequest): readonly RunStep[] {
   const meant = stepsMeant(run, request);
-  return run.plan.stages.flatMap(({ steps }) => steps).filter((one) => meant.includes(recordOf(run, one)));
+  return stepsOf(run).filter(({ record }) => meant.includes(record));
 }
 
 async function enter(

@@ -8,7 +8,7 @@ import type { RunSays } from '../domain/says/run.ts';
 import { storeBackWords, storeStuckWords } from '../words/runs/store.ts';
 import { awaitStart, isAhead } from './appointment.ts';
 import { begin } from './begin.ts';
-import { loadRun, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import type { ResumeRequest, RunnerDeps } from './deps.ts';
 import { leaveMembers } from './leave.ts';
 import { settleWithoutWorker } from './lost-worker.ts';
@@ -80,7 +80,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   /** The worker that paused it may have a last word to write: then it is waited for, and only then. */
   async function loadPaused(context: RunContext): Promise<Run> {
     for (;;) {
-      const run = await loadRun(context);
+      const run = await context.journal.read();
       const working = active.get(run.id);
       if (run.state !== 'paused' || working === undefined || resuming.has(run.id)) return run;
       await working.catch(() => undefined);
@@ -107,7 +107,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   async function startOne(id: RunId): Promise<Run> {
     const context = await contextOf(id);
     if ('state' in context) return context;
-    const found = await loadRun(context);
+    const found = await context.journal.read();
     if (found.state === 'approved' && found.abortRequestedBy === null && isAhead(found, deps.clock.nowMs())) {
       appoint(context);
       return found;
@@ -134,7 +134,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   async function releaseOne(id: RunId): Promise<Run> {
     const context = await contextOf(id);
     if ('state' in context) return context;
-    const run = await loadRun(context);
+    const run = await context.journal.read();
     if (!isEnded(run.state)) return run;
     const left = await leaveMembers(context, run);
     if (left.length > 0) await context.journal.note(left.map((says) => context.journal.entry('note', says)));

@@ -9,8 +9,9 @@ import { VERBS } from '../lxd/verbs/index.ts';
 import type { PlanStep } from '../domain/plan/plan.ts';
 import type { StepSays } from '../domain/says/step.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
-import { execLimitMs, findTarget, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import type { LookVerdict } from './deps.ts';
+import type { Run } from '../domain/run/run.ts';
 
 /** A recorded output is at most this long. */
 const TAIL_CHARS = 2_000;
@@ -26,7 +27,10 @@ export interface Sent {
   readonly output: string | null;
 }
 
-export async function sendStep(context: RunContext, step: PlanStep, text: string): Promise<Sent> {
+/** Sends the text that was approved: there is no way to send another. */
+export async function sendStep(context: RunContext, run: Run, step: PlanStep): Promise<Sent> {
+  const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
+  if (text === undefined) throw new Error(`run ${run.id} has no text of ${step.id}@${step.member}`);
   const request = { text: `${guardOf(context, step)}${text}`, timeoutMs: execLimitMs(context, step) };
   const outcome = await exec(context, step, request);
   return readOutcome(context, step, outcome);
@@ -45,10 +49,11 @@ export async function sendLook(context: RunContext, step: PlanStep): Promise<Loo
   return context.deps.catalogue.readLook(step, outcome.stdout, outcome.code);
 }
 
-async function exec(context: RunContext, step: PlanStep, request: ExecRequest): Promise<ExecOutcome> {
-  const target = findTarget(context, step.member);
-  if (target === undefined) return { kind: 'unreachable', reason: 'not-configured' };
-  return context.deps.transport.exec(target, request);
+async function exec({ deps, cluster }: RunContext, step: PlanStep, request: ExecRequest): Promise<ExecOutcome> {
+  // The configuration may have changed between two processes.
+  const member = cluster.members.find(({ name }) => name === step.member);
+  if (member === undefined) return { kind: 'unreachable', reason: 'not-configured' };
+  return deps.transport.exec({ cluster: cluster.name, member, ssh: cluster.ssh }, request);
 }
 
 function readOutcome(context: RunContext, step: PlanStep, outcome: ExecOutcome): Sent {
@@ -115,4 +120,9 @@ function tailOf({ stdout, stderr }: ExecOutput): string | null {
 /** Bytes that are no UTF-8 become replacement characters. */
 function textOfBytes(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes);
+}
+
+/** Upper bound of one exec of a step: its own limit, connecting, and a little so that the member's own limit ends it first. */
+export function execLimitMs({ cluster }: RunContext, step: PlanStep): number {
+  return step.timeoutMs + cluster.ssh.timeoutMs + 2_000;
 }

@@ -2,16 +2,16 @@
  * One step on one member: commit the intent, send, commit the outcome. Where the outcome is not known, look; that something is
  * missing counts only once the command can't run any longer. Owns that order and the number of attempts; never sends twice blindly.
  */
-import type { PlanStep } from '../domain/plan/plan.ts';
-import type { Run, StepState } from '../domain/run/run.ts';
+import type { Run, StepState, StepRecord } from '../domain/run/run.ts';
 import type { StepSays } from '../domain/says/step.ts';
 import { sightingOf } from '../domain/run/sighting.ts';
 import { verbOf } from '../domain/plan/verb.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
-import { execLimitMs, keyOf, recordOf, textOf, type RunContext } from './context.ts';
+import { execLimitMs, sendLook, sendStep, type Sent } from './send.ts';
+import type { RunContext } from './context.ts';
 import type { LookVerdict } from './deps.ts';
 import { hasOutlived } from './hold.ts';
-import { sendLook, sendStep, type Sent } from './send.ts';
+import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
 /** How often one step may be sent. */
 const MAX_ATTEMPTS = 3;
@@ -21,10 +21,30 @@ const RECONNECT_PAUSE_MS = 3_000;
 
 const WATCH_EVERY_MS = 5_000;
 
+/** Those that are still to be done, in the order of the plan. */
+export function openSteps({ again }: RunContext, run: Run): readonly RunStep[] {
+  return stepsOf(run).filter(({ key, record }) => record.state !== 'done' || again.has(key));
+}
+
+/** Side by side. True when each is done. */
+export async function runSteps(context: RunContext, run: Run, steps: readonly RunStep[]): Promise<boolean> {
+  const states = await Promise.all(steps.map((step) => runStep(context, run, step)));
+  return states.every((state) => state === 'done');
+}
+
+/** A step without its record, which each commit outdates: that is asked of the run which the commit returned. */
+type Step = Omit<RunStep, 'record'>;
+
+function recordOf(run: Run, step: Step): StepRecord {
+  const found = run.steps.find(({ id, member }) => id === step.id && member === step.member);
+  if (found === undefined) throw new Error(`run ${run.id} has no record of ${step.key}`);
+  return found;
+}
+
 /** What became of it: the state that is recorded. `started` or `pending` only while draining. */
-export async function runStep(context: RunContext, run: Run, step: PlanStep): Promise<StepState> {
+async function runStep(context: RunContext, run: Run, step: Step): Promise<StepState> {
   const { state } = recordOf(run, step);
-  const told = context.again.delete(keyOf(step));
+  const told = context.again.delete(step.key);
   if ((state === 'done' || state === 'failed') && !told) return state;
   if (state !== 'started' && state !== 'unknown') return attempt(context, run, step, told);
   const lost = await settleLost(context, run, step);
@@ -33,7 +53,7 @@ export async function runStep(context: RunContext, run: Run, step: PlanStep): Pr
 }
 
 /** `told`: a person asked for it, or the plan's own rule does, so it is sent at least once more. */
-async function attempt(context: RunContext, known: Run, step: PlanStep, told: boolean): Promise<StepState> {
+async function attempt(context: RunContext, known: Run, step: Step, told: boolean): Promise<StepState> {
   let run = known;
   for (let tries = 0; ; tries += 1) {
     const { state, attempts } = recordOf(run, step);
@@ -41,10 +61,10 @@ async function attempt(context: RunContext, known: Run, step: PlanStep, told: bo
     if (attempts >= MAX_ATTEMPTS && !(told && tries === 0)) return giveUp(context, run, step);
     const intended = await intend(context, step);
     if (intended === null) {
-      if (told && tries === 0) context.again.add(keyOf(step));
+      if (told && tries === 0) context.again.add(step.key);
       return state;
     }
-    const sent = await sendStep(context, step, textOf(run, step));
+    const sent = await sendStep(context, run, step);
     await context.deps.failpoints.hit('after-exec');
     run = await settle(context, intended, step, sent);
     if (sent.kind === 'done' || sent.kind === 'failed') return sent.kind;
@@ -60,7 +80,7 @@ async function attempt(context: RunContext, known: Run, step: PlanStep, told: bo
 }
 
 /** Null when an abort was asked for, or the markers' time is over: then nothing begins. */
-async function intend(context: RunContext, step: PlanStep): Promise<Run | null> {
+async function intend(context: RunContext, step: Step): Promise<Run | null> {
   const { deps, journal } = context;
   await deps.failpoints.hit('before-intent');
   if (hasOutlived(context)) return null;
@@ -75,7 +95,7 @@ async function intend(context: RunContext, step: PlanStep): Promise<Run | null> 
   return intended.value;
 }
 
-async function settle(context: RunContext, run: Run, step: PlanStep, sent: Sent): Promise<Run> {
+async function settle(context: RunContext, run: Run, step: Step, sent: Sent): Promise<Run> {
   const state = sent.kind === 'not-sent' ? 'failed' : sent.kind;
   const settled = await record(context, run, step, {
     state,
@@ -98,7 +118,7 @@ interface Lost {
  * `not-done` is conclusive; `unknown` waits for a person. A step that only reads may run twice at the same time, so its first look
  * decides; one that a second sending joins is watched until a look tells.
  */
-async function settleLost(context: RunContext, run: Run, step: PlanStep): Promise<Lost> {
+async function settleLost(context: RunContext, run: Run, step: Step): Promise<Lost> {
   const { state, startedAt } = recordOf(run, step);
   const limit = step.effect === 'read' ? 0 : execLimitMs(context, step);
   const verdict = (await lookEarly(context, run, step, (startedAt ?? 0) + limit)) ?? (await look(context, step));
@@ -111,7 +131,7 @@ async function settleLost(context: RunContext, run: Run, step: PlanStep): Promis
 }
 
 /** Null once the command can't run any longer and nothing was found before. */
-async function lookEarly(context: RunContext, run: Run, step: PlanStep, until: number): Promise<LookVerdict | null> {
+async function lookEarly(context: RunContext, run: Run, step: Step, until: number): Promise<LookVerdict | null> {
   const { deps, draining } = context;
   if (until <= deps.clock.nowMs()) return null;
   const verb = verbOf(VERBS, step);
@@ -129,7 +149,7 @@ async function lookEarly(context: RunContext, run: Run, step: PlanStep, until: n
 }
 
 /** A quarter of an hour is not waited for where the member says how far it is. Null when it never did. */
-async function watch(context: RunContext, step: PlanStep, until: number): Promise<LookVerdict | null> {
+async function watch(context: RunContext, step: Step, until: number): Promise<LookVerdict | null> {
   const { deps, draining } = context;
   while (deps.clock.nowMs() < until && !draining.aborted) {
     await deps.failpoints.hit('before-look');
@@ -140,7 +160,7 @@ async function watch(context: RunContext, step: PlanStep, until: number): Promis
   return null;
 }
 
-async function look(context: RunContext, step: PlanStep): Promise<LookVerdict> {
+async function look(context: RunContext, step: Step): Promise<LookVerdict> {
   let last: LookVerdict = { kind: 'unknown', note: { code: 'unseen' } };
   for (let tries = 0; tries < LOOK_TRIES && !context.draining.aborted; tries += 1) {
     if (tries > 0) await context.deps.timers.sleep(LOOK_PAUSE_MS, context.draining);
@@ -151,7 +171,7 @@ async function look(context: RunContext, step: PlanStep): Promise<LookVerdict> {
   return last;
 }
 
-async function giveUp(context: RunContext, run: Run, step: PlanStep): Promise<StepState> {
+async function giveUp(context: RunContext, run: Run, step: Step): Promise<StepState> {
   if (recordOf(run, step).state === 'failed') return 'failed';
   await record(context, run, step, { state: 'failed', note: { code: 'attempts', attempts: MAX_ATTEMPTS } });
   return 'failed';
@@ -167,7 +187,7 @@ interface Came {
 async function record(
   context: RunContext,
   run: Run,
-  step: PlanStep,
+  step: Step,
   { state, note, exitCode = null, output = null }: Came,
 ): Promise<Run> {
   const { deps, journal } = context;

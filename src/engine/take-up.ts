@@ -8,12 +8,13 @@ import { verbOf } from '../domain/plan/verb.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import { stageTitle } from '../words/plans/stages.ts';
 import { missedStart } from './appointment.ts';
-import { recordOf, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import { pauseRun } from './end.ts';
 import { findDeadline, hold, standAside, START_NEED_MS } from './hold.ts';
 import { sendLook } from './send.ts';
 import { outsideWindow } from './window.ts';
 import { work } from './work.ts';
+import { stepsOf } from '../domain/run/steps.ts';
 
 /** Automatic resumes after a crash; the next one waits for a person. */
 const MOST_RESUMES = 3;
@@ -98,9 +99,7 @@ async function whyNotOnMembers(context: RunContext, run: Run): Promise<readonly 
   const hasMore = run.steps.some(({ state }) => state !== 'done');
   // A process may have died between giving them back at the end and recording that end.
   if (placed.length > 0 && hasMore) return standAside(context, run, placed);
-  const unsent = run.plan.stages
-    .flatMap(({ steps }) => steps)
-    .filter((step) => verbOf(VERBS, step)?.leavesTraces && recordOf(run, step).attempts === 0);
+  const unsent = stepsOf(run).filter((step) => verbOf(VERBS, step)?.leavesTraces && step.record.attempts === 0);
   const looks = await Promise.all(unsent.map((step) => sendLook(context, step)));
   const known = unsent.find((_step, index) => looks[index]?.kind === 'done');
   return known === undefined ? [] : [{ code: 'unknown-traces', id: known.id, member: known.member }];

@@ -11,7 +11,7 @@ import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { plan, type Told, type ToldPlan } from './planning.ts';
 import { RELEASES } from './releases.ts';
 import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
-import { checkWords } from '../../src/words/check.ts';
+import { checkWords } from '../../src/words/move-verdicts.ts';
 import { evidenceWords } from '../../src/words/evidence.ts';
 import { plainText } from '../../src/domain/base/phrase.ts';
 

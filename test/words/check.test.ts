@@ -1,7 +1,7 @@
 /** What is said of a version or a revision whose numbers are not known, or are not those of its release. */
 import { expect, test } from 'vitest';
-import type { CheckReason } from '../../src/domain/says/check.ts';
-import { checkWords } from '../../src/words/check.ts';
+import type { CheckReason } from '../../src/domain/says/move-verdict.ts';
+import { checkWords } from '../../src/words/move-verdicts.ts';
 
 test.each<readonly [CheckReason, string]>([
   [{ of: 'no-version' }, 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],

@@ -11,7 +11,7 @@ import { isEnded, openSteps, takesVerdict, type Run } from '../../domain/run/run
 import { VERBS } from '../../lxd/verbs/index.ts';
 import { runData, runLineMessage } from '../../chat/views/run.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
-import { leftBy } from '../../engine/clean-up.ts';
+import { leftBy } from '../../domain/run/left-behind.ts';
 import { accessReason } from '../../words/access.ts';
 import {
   detachedWords,

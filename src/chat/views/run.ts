@@ -31,7 +31,7 @@ import {
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { exactTexts } from './plan.ts';
 import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN } from '../../words/cards/values.ts';
-import { stepsOf, leastOf } from '../../domain/run/progress.ts';
+import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
 import { plainText, startOf } from '../../domain/base/phrase.ts';
 
@@ -289,7 +289,7 @@ function stepsTable(run: Run): Block {
   return table(
     ['', 'step', 'where'],
     run.plan.stages.map((stage, index) => {
-      const steps = stepsOf(run, stage);
+      const steps = recordsOfStage(run, stage);
       return [STEP_SIGN[leastOf(steps)].slice(0, 1), `${index + 1}. ${stageTitle(run.plan, stage)}`, whereOf(steps)];
     }),
   );

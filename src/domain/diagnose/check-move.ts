@@ -7,7 +7,7 @@ import { traitsOf } from '../finding/finding-kinds.ts';
 import type { MemberName } from '../base/ids.ts';
 import type { ClusterObservation } from '../facts/observation.ts';
 import { presentSeries, type ReleaseTable } from '../facts/release.ts';
-import type { CheckReason } from '../says/check.ts';
+import type { CheckReason } from '../says/move-verdict.ts';
 import { channelsOf } from './snap.ts';
 import { type Situation, situationOf } from './situation.ts';
 import { highestSchema, known } from './skew.ts';

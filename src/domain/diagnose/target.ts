@@ -4,7 +4,7 @@
  */
 import type { BinaryFacts } from '../facts/observation.ts';
 import { findRelease, presentSeries, type Release, type ReleaseTable, releaseOf } from '../facts/release.ts';
-import type { CheckReason } from '../says/check.ts';
+import type { CheckReason } from '../says/move-verdict.ts';
 import type { WayCommand } from '../finding/way.ts';
 import { agreedFix } from './binary.ts';
 import type { MemberView, ReachedView, Situation } from './situation.ts';

@@ -46,8 +46,8 @@ function differenceTo(approved: Plan, answer: Answer): ChangedSays | null {
     if (first === undefined) throw new Error('a refusal without a reason');
     return { of: 'refused', says: first.says };
   }
-  const before = stepsOf(approved);
-  const now = stepsOf(answer.plan);
+  const before = stepsByKey(approved);
+  const now = stepsByKey(answer.plan);
   const added = [...now].find(([key]) => !before.has(key))?.[1];
   if (added !== undefined) return differing('added', answer.plan, added);
   const gone = [...before].find(([key]) => !now.has(key))?.[1];
@@ -59,7 +59,7 @@ function differing(of: 'added' | 'gone', { strategy }: Plan, { call, member }: P
 }
 
 /** What each step does, where and in which stage → the step. */
-function stepsOf({ stages }: Plan): ReadonlyMap<string, PlanStep> {
+function stepsByKey({ stages }: Plan): ReadonlyMap<string, PlanStep> {
   const steps = stages.flatMap((stage) => stage.steps);
   return new Map(steps.map((step) => [`${step.id}@${step.member} ${canonicalJson(withoutTimes(step))}`, step]));
 }

@@ -4,11 +4,11 @@ import type { Run, StepRecord, StepState } from './run.ts';
 
 /** Index of the first stage that is not done; their number where all are. */
 export function stageAt(run: Run): number {
-  const open = run.plan.stages.findIndex((stage) => leastOf(stepsOf(run, stage)) !== 'done');
+  const open = run.plan.stages.findIndex((stage) => leastOf(recordsOfStage(run, stage)) !== 'done');
   return open === -1 ? run.plan.stages.length : open;
 }
 
-export function stepsOf(run: Run, stage: PlanStage): readonly StepRecord[] {
+export function recordsOfStage(run: Run, stage: PlanStage): readonly StepRecord[] {
   const ids = new Set(stage.steps.map((step) => step.id));
   return run.steps.filter((step) => ids.has(step.id));
 }

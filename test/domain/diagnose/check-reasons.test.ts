@@ -7,7 +7,7 @@ import type { BinaryFacts } from '../../../src/domain/facts/observation.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { checkWords } from '../../../src/words/check.ts';
+import { checkWords } from '../../../src/words/move-verdicts.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);

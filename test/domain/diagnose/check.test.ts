@@ -4,7 +4,7 @@ import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { checkWords } from '../../../src/words/check.ts';
+import { checkWords } from '../../../src/words/move-verdicts.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);

@@ -2,7 +2,7 @@
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../domain/data.ts';
 import { checkMove } from '../../domain/diagnose/check-move.ts';
-import { checkWords } from '../../words/check.ts';
+import { checkWords } from '../../words/move-verdicts.ts';
 import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { lookAt } from './look.ts';

@@ -1,7 +1,7 @@
 /** The reasons of a check before a move to another LXD. */
 import { assertNever } from '../domain/base/assert-never.ts';
 import { SELF_REFRESH_S } from '../domain/diagnose/snap.ts';
-import type { CheckReason } from '../domain/says/check.ts';
+import type { CheckReason } from '../domain/says/move-verdict.ts';
 import { titleOf } from './findings/index.ts';
 import { channelsWords, listOf } from './grammar.ts';
 
