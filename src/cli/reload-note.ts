@@ -1,15 +1,17 @@
 /** What became of the last reload, beside the data: the service writes it, and `lockstep reload` waits for it. */
+import { z } from 'zod';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export interface ReloadNote {
+const NOTE = z.object({
   /** The service that reloads at SIGHUP. An older one would end. */
-  readonly pid: number;
+  pid: z.number(),
   /** Reloads of this process so far. */
-  readonly count: number;
-  readonly ok: boolean;
-  readonly lines: readonly string[];
-}
+  count: z.number(),
+  ok: z.boolean(),
+  lines: z.array(z.string()).readonly(),
+});
+export type ReloadNote = z.infer<typeof NOTE>;
 
 export function writeReloadNote(dataDir: string, note: ReloadNote): void {
   const path = pathIn(dataDir);
@@ -20,8 +22,7 @@ export function writeReloadNote(dataDir: string, note: ReloadNote): void {
 /** Null where there is none that can be read. */
 export function readReloadNote(dataDir: string): ReloadNote | null {
   try {
-    const value: unknown = JSON.parse(readFileSync(pathIn(dataDir), 'utf8'));
-    return isNote(value) ? value : null;
+    return NOTE.parse(JSON.parse(readFileSync(pathIn(dataDir), 'utf8')));
   } catch {
     return null;
   }
@@ -29,10 +30,4 @@ export function readReloadNote(dataDir: string): ReloadNote | null {
 
 function pathIn(dataDir: string): string {
   return join(dataDir, 'reload.json');
-}
-
-function isNote(value: unknown): value is ReloadNote {
-  if (typeof value !== 'object' || value === null) return false;
-  const { pid, count, ok, lines } = value as Partial<Record<keyof ReloadNote, unknown>>;
-  return typeof pid === 'number' && typeof count === 'number' && typeof ok === 'boolean' && Array.isArray(lines);
 }

@@ -23,7 +23,7 @@ const WATCH_EVERY_MS = 5_000;
 
 /** Those that are still to be done, in the order of the plan. */
 export function openSteps({ again }: RunContext, run: Run): readonly RunStep[] {
-  return stepsOf(run).filter(({ key, record }) => record.state !== 'done' || again.has(key));
+  return stepsOf(run).filter((step) => step.record.state !== 'done' || again.has(step.key));
 }
 
 /** Side by side. True when each is done. */

@@ -14,8 +14,7 @@ import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts'
 import type { Ids, Log } from '../../ports/system.ts';
 import { TYPED_FAULTS } from '../../words/cli/terminal.ts';
 import { withFiles } from './files.ts';
-import { isPersonName } from './session.ts';
-import { listenTo, meetingPlace, say, type FromConsole, type Handled, type Typed } from './wire.ts';
+import { listenTo, meetingPlace, say, type FromConsole, type Handled, FROM_CONSOLE } from './wire.ts';
 
 /** What the consoles use of the running Lockstep. */
 export interface Host {
@@ -92,7 +91,7 @@ export function createReception(options: ReceptionOptions): Reception {
     });
     say(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     listenTo(socket, MOST_TYPED, (value) => {
-      const frame = readFrame(value);
+      const frame = FROM_CONSOLE.safeParse(value).data ?? null;
       if (frame === null || (frame.kind === 'here') !== (visitor === null)) {
         socket.destroy();
       } else if (visitor === null) {
@@ -202,24 +201,4 @@ function ownerOf(path: string, own: string): string {
     // A full disk takes no file, and that is when somebody has to come in.
     return 'unknown';
   }
-}
-
-function readFrame(value: unknown): FromConsole | null {
-  if (typeof value !== 'object' || value === null) return null;
-  const { kind, ask, name, body, what } = value as Partial<Record<'kind' | 'ask' | 'name' | 'body' | 'what', unknown>>;
-  if (kind === 'here') return { kind };
-  if (typeof ask !== 'number') return null;
-  if (kind === 'detached') return { kind, ask };
-  if (kind === 'settle' && (what === 'runs' || what === 'cards' || what === 'now')) return { kind, ask, what };
-  const typed = readTyped(body);
-  const isTyped = kind === 'typed' && typeof name === 'string' && isPersonName(name);
-  return isTyped && typed !== null ? { kind, ask, name, body: typed } : null;
-}
-
-function readTyped(value: unknown): Typed | null {
-  if (typeof value !== 'object' || value === null) return null;
-  const { kind, text, token } = value as Partial<Record<'kind' | 'text' | 'token', unknown>>;
-  if (kind === 'line' && typeof text === 'string') return { kind, text };
-  if (kind !== 'press' || typeof token !== 'string') return null;
-  return { kind, token, ...(typeof text === 'string' ? { text } : {}) };
 }

@@ -2,6 +2,7 @@
  * What a console and the running service say to each other: one JSON object a line, through a socket in the data directory. Owns where
  * that socket is, the frames, and how much may be waiting in it. Both ends are of one version: the first frame says which.
  */
+import { z } from 'zod';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
@@ -9,6 +10,8 @@ import type { Message } from '../../chat/message.ts';
 import type { Data } from '../../domain/data.ts';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import { isPersonName } from './session.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 /** Only its owner may enter it: whoever reaches the socket is the service's own user, or root. */
 export function meetingPlace(dataDir: string): { readonly directory: string; readonly socket: string } {
@@ -16,9 +19,11 @@ export function meetingPlace(dataDir: string): { readonly directory: string; rea
   return { directory, socket: join(directory, 'socket') };
 }
 
-export type Typed =
-  | { readonly kind: 'line'; readonly text: string }
-  | { readonly kind: 'press'; readonly token: string; readonly text?: string };
+const TYPED = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('line'), text: z.string() }),
+  z.object({ kind: z.literal('press'), token: z.string(), text: z.string().exactOptional() }),
+]);
+export type Typed = z.infer<typeof TYPED>;
 
 export interface Handled {
   readonly kind: 'handled' | 'duplicate' | 'threw';
@@ -41,13 +46,15 @@ export type FromService =
   | { readonly kind: 'handled'; readonly ask: number; readonly outcome: Handled }
   | { readonly kind: 'settled'; readonly ask: number; readonly states: readonly RunState[] };
 
-export type FromConsole =
-  | { readonly kind: 'here' }
-  | { readonly kind: 'typed'; readonly ask: number; readonly name: string; readonly body: Typed }
-  /** The person no longer waits for that answer. */
-  | { readonly kind: 'detached'; readonly ask: number }
-  /** Asks to be told when the `runs` of this console are not worked on, when its `cards` are out, or how its runs stand `now`. */
-  | { readonly kind: 'settle'; readonly ask: number; readonly what: 'runs' | 'cards' | 'now' };
+export const FROM_CONSOLE = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('here') }),
+  z.object({ kind: z.literal('typed'), ask: z.number(), name: z.string().refine(isPersonName), body: TYPED }),
+  // The person no longer waits for that answer.
+  z.object({ kind: z.literal('detached'), ask: z.number() }),
+  // Asks to be told when the `runs` of this console are not worked on, when its `cards` are out, or how its runs stand `now`.
+  z.object({ kind: z.literal('settle'), ask: z.number(), what: z.enum(['runs', 'cards', 'now']) }),
+]);
+export type FromConsole = z.infer<typeof FROM_CONSOLE>;
 
 /** In characters. A console that reads nothing, such as one that was suspended, is let go of. */
 const MOST_UNREAD = 16 * 1024 ** 2;
@@ -71,7 +78,7 @@ export function listenTo(socket: Socket, most: number, take: (frame: unknown) =>
       const line = begun.join('');
       begun = [next];
       length = next.length;
-      const frame = line.length > most ? undefined : parse(line);
+      const frame = line.length > most ? undefined : parseJson(line);
       if (frame === undefined) socket.destroy();
       // It may have been ended over the frame before.
       if (socket.destroyed) return;
@@ -79,12 +86,4 @@ export function listenTo(socket: Socket, most: number, take: (frame: unknown) =>
     }
     if (length > most) socket.destroy();
   });
-}
-
-function parse(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
 }

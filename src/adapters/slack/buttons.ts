@@ -2,11 +2,12 @@
  * Buttons: the token of an action in `action_id`, what it asks for in `value`, Slack's own second click where one is wanted. Owns
  * both directions. Pure. The token means something to the app alone.
  */
+import { z } from 'zod';
 import type { Action, Ask } from '../../chat/message.ts';
 import { plainText } from './escape.ts';
 import { BUTTON } from './limits.ts';
 import type { Json } from './json.ts';
-import { isRecord, stringOf } from './json.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 const PRESS = /^(press|ask):\d{1,3}:(.+)$/s;
 
@@ -66,22 +67,14 @@ export function readButton(actionId: string, value: string | undefined): Pressed
   return found?.[1] === 'ask' ? { kind: 'ask', token, ask: readAsk(value) } : { kind: 'press', token };
 }
 
-function readAsk(value: string | undefined): Ask {
-  const parsed = parseObject(value ?? '');
-  return {
-    title: stringOf(parsed, 'title') ?? 'Lockstep',
-    label: stringOf(parsed, 'label') ?? 'Words',
-    required: parsed['required'] === true,
-  };
-}
+const ASK = z.object({
+  title: z.string().min(1).catch('Lockstep'),
+  label: z.string().min(1).catch('Words'),
+  required: z.boolean().catch(false),
+});
 
-function parseObject(text: string): Json {
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return isRecord(parsed) ? parsed : {};
-  } catch {
-    return {};
-  }
+function readAsk(value = ''): Ask {
+  return ASK.safeParse(parseJson(value)).data ?? ASK.parse({});
 }
 
 export function plain(text: string): Json {

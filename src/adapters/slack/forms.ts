@@ -2,6 +2,7 @@
  * Modals ⇄ commands: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
  * forms and what they carry along. Pure; the choices of a list come in as values.
  */
+import { z } from 'zod';
 import type { Fields as Given } from '../../app/line/parse-fields.ts';
 import type { Param } from '../../app/call/registry.ts';
 import type { Choice, CommandShape } from '../../app/door/surface.ts';
@@ -9,8 +10,9 @@ import type { Ask } from '../../chat/message.ts';
 import { givenIn, hasForm, LONGEST_TEXT, offered } from '../kit/forms.ts';
 import { plain, wordsOr } from './buttons.ts';
 import { plainText } from './escape.ts';
-import { isRecord, recordOf, stringOf, type Json } from './json.ts';
+import { recordOf, stringOf, type Json } from './json.ts';
 import { MODAL } from './limits.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 export const FORM = 'lockstep-form';
 export const ASK = 'lockstep-ask';
@@ -91,18 +93,21 @@ export type Submitted =
   | { readonly kind: 'fields'; readonly origin: Origin; readonly command: string; readonly fields: Given }
   | { readonly kind: 'press'; readonly origin: Origin; readonly token: string; readonly words: string | null };
 
+const TEXT = z.string().min(1).nullable().catch(null);
+/** What a form was opened with, and brings back. */
+const CARRIED = z.object({ channel: z.string().min(1), thread: TEXT, token: TEXT, command: TEXT });
+
 /** Null for a form that is none of ours, or of a command that is no more. */
 export function readSubmitted(view: Json, commands: readonly CommandShape[]): Submitted | null {
-  const carried = parseObject(stringOf(view, 'private_metadata') ?? '');
-  const channel = stringOf(carried, 'channel');
-  if (channel === null) return null;
-  const origin = { channel, thread: stringOf(carried, 'thread') };
+  const carried = CARRIED.safeParse(parseJson(stringOf(view, 'private_metadata'))).data;
+  if (carried === undefined) return null;
+  const { channel, thread, token } = carried;
+  const origin = { channel, thread };
   const values = recordOf(recordOf(view, 'state'), 'values');
   if (view['callback_id'] === ASK) {
-    const token = stringOf(carried, 'token');
     return token === null ? null : { kind: 'press', origin, token, words: valueOf(values, WORDS)?.trim() ?? null };
   }
-  const command = commands.find(({ name }) => name === carried['command']);
+  const command = commands.find(({ name }) => name === carried.command);
   if (view['callback_id'] !== FORM || command === undefined) return null;
   const fields = (command.form ?? []).map((name) => [name, valueOf(values, name) ?? ''] as const);
   return { kind: 'fields', origin, command: command.name, fields: givenIn(command, fields) };
@@ -111,13 +116,4 @@ export function readSubmitted(view: Json, commands: readonly CommandShape[]): Su
 function valueOf(values: Json, name: string): string | null {
   const state = recordOf(recordOf(values, name), name);
   return stringOf(state, 'value') ?? stringOf(recordOf(state, 'selected_option'), 'value');
-}
-
-function parseObject(text: string): Json {
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return isRecord(parsed) ? parsed : {};
-  } catch {
-    return {};
-  }
 }

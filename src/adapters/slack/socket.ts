@@ -8,6 +8,7 @@ import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/b
 import type { Log, Timers } from '../../ports/system.ts';
 import { isRecord, stringOf } from './json.ts';
 import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 /** One way to receive. */
 export interface Link {
@@ -135,10 +136,5 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
 }
 
 function frameOf(data: unknown): unknown {
-  if (typeof data !== 'string') return null;
-  try {
-    return JSON.parse(data);
-  } catch {
-    return null;
-  }
+  return typeof data === 'string' ? parseJson(data) : undefined;
 }

@@ -2,6 +2,7 @@
  * One process per data directory. The lock is an exclusive transaction on `lock.db`, held open: the kernel lets go of it when
  * the process ends, however it ends, so there is no stale lock to break. `holder.json` only says who holds it, for people.
  */
+import { z } from 'zod';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Problem } from '../../domain/base/problem.ts';
@@ -10,13 +11,14 @@ import { inUse } from '../../words/storage.ts';
 import { dataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
 import { isSqliteError, openDatabase } from './driver.ts';
 
-export interface Holder {
-  readonly pid: number;
-  readonly command: string;
+const HOLDER = z.object({
+  pid: z.number(),
+  command: z.string(),
   /** ISO-8601 UTC. */
-  readonly startedAt: string;
-  readonly host: string;
-}
+  startedAt: z.string(),
+  host: z.string(),
+});
+export type Holder = z.infer<typeof HOLDER>;
 
 export interface DirectoryLock {
   release(): void;
@@ -84,20 +86,8 @@ export function findHolder(dataDir: string): Holder | null {
 
 function readHolder(path: string): Holder | undefined {
   try {
-    const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    return isHolder(value) ? value : undefined;
+    return HOLDER.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
     return undefined;
   }
-}
-
-function isHolder(value: unknown): value is Holder {
-  if (typeof value !== 'object' || value === null) return false;
-  const has = value as Partial<Record<keyof Holder, unknown>>;
-  return (
-    typeof has.pid === 'number' &&
-    typeof has.command === 'string' &&
-    typeof has.startedAt === 'string' &&
-    typeof has.host === 'string'
-  );
 }

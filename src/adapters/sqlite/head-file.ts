@@ -6,11 +6,13 @@
  * The record is one fixed-length write in place, after the commit: a killed process leaves it whole and at worst one commit
  * behind, which is no mismatch. A rename per append would cost as much again as the commit itself.
  */
+import { z } from 'zod';
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import type { Problem } from '../../domain/base/problem.ts';
 import { lostHead, type Mismatch } from '../../words/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import type { ChainHead } from './timeline.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 export type HeadCheck = { readonly ok: true } | { readonly ok: false; readonly problem: Problem };
 
@@ -22,11 +24,13 @@ export interface HeadFile {
 /** Longest record: 16 digits, 64 hex characters and the JSON around them. */
 const RECORD_BYTES = 128;
 
-interface LostHead {
-  readonly mismatch: Mismatch['of'];
-  readonly noted: ChainHead | null;
-  readonly found: ChainHead | null;
-}
+const HEAD = z.object({ sequence: z.int(), hash: z.string() });
+const LOST_HEAD = z.object({
+  mismatch: z.enum(['ahead', 'differs', 'missing', 'unreadable']),
+  noted: HEAD.nullable(),
+  found: HEAD.nullable(),
+});
+type LostHead = z.infer<typeof LOST_HEAD>;
 
 export interface HeadSource {
   readonly head: ChainHead | null;
@@ -66,7 +70,7 @@ function recordOf({ sequence, hash }: ChainHead): string {
 export function checkHeadFile(files: DataFiles): HeadCheck {
   const lost = readJson(files.lostHead);
   if (lost === 'absent') return { ok: true };
-  return { ok: false, problem: describeLost(files, isLostHead(lost) ? lost : null) };
+  return { ok: false, problem: describeLost(files, LOST_HEAD.safeParse(lost).data ?? null) };
 }
 
 /**
@@ -95,9 +99,10 @@ function compareValue(value: unknown, source: HeadSource): LostHead | null {
     found: source.head,
   });
   if (value === 'absent') return source.head === null ? null : lost('missing', null);
-  if (!isHead(value)) return source.head === null ? null : lost('unreadable', null);
-  if (source.head === null || value.sequence > source.head.sequence) return lost('ahead', value);
-  return source.findHash(value.sequence) === value.hash ? null : lost('differs', value);
+  const noted = HEAD.safeParse(value).data;
+  if (noted === undefined) return source.head === null ? null : lost('unreadable', null);
+  if (source.head === null || noted.sequence > source.head.sequence) return lost('ahead', noted);
+  return source.findHash(noted.sequence) === noted.hash ? null : lost('differs', noted);
 }
 
 /** The first mismatch stays: a later one is its consequence. */
@@ -120,19 +125,5 @@ function readJson(path: string): unknown {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return 'absent';
     throw error;
   }
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-function isHead(value: unknown): value is ChainHead {
-  if (typeof value !== 'object' || value === null) return false;
-  const has = value as Partial<Record<keyof ChainHead, unknown>>;
-  return Number.isSafeInteger(has.sequence) && typeof has.hash === 'string';
-}
-
-function isLostHead(value: unknown): value is LostHead {
-  return typeof value === 'object' && value !== null && 'mismatch' in value && 'noted' in value && 'found' in value;
+  return parseJson(text);
 }

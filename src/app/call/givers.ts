@@ -2,14 +2,26 @@
  * Who gave an approval, kept so that it can be asked again what they are now. Written before the approval itself; a giver without one
  * means nothing. Where the platform can't say, the groups of then count.
  */
+import { z } from 'zod';
 import type { Person } from '../../domain/policy/person.ts';
 import type { CountSays } from '../../domain/says/access.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { standingOf, whyNotApproved, type Given, type Standing } from '../../domain/policy/standing.ts';
 import type { AppDeps } from './deps.ts';
 import { findCluster } from './clusters.ts';
+import { parseJson } from '../../domain/base/json.ts';
+import { PLATFORM } from './stored.ts';
 
 type Needed = Pick<AppDeps, 'store' | 'clusters'> & Partial<Pick<AppDeps, 'chats'>>;
+
+const PERSON = z.object({
+  platform: PLATFORM,
+  id: z.string(),
+  displayName: z.string(),
+  groups: z.array(z.string()),
+  osUser: z.string().nullable(),
+  isGuest: z.literal(true).exactOptional(),
+});
 
 export async function saveGiver({ store }: Needed, run: Run, by: string, person: Person): Promise<void> {
   await store.setMeta(keyOf(run, by), JSON.stringify(person));
@@ -34,9 +46,8 @@ export async function whyLapsed(deps: Needed, run: Run): Promise<CountSays | nul
 async function personNow({ store, chats }: Needed, run: Run, by: string): Promise<Person | null> {
   const text = await store.getMeta(keyOf(run, by));
   if (text === null) return null;
-  // Our own writing, read back from our own database.
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by saveGiver alone
-  const person = JSON.parse(text) as Person;
+  // Damage throws: no run starts on an approval whose giver can't be told.
+  const person = PERSON.parse(parseJson(text));
   const groups = (await chats?.get(person.platform)?.groupsOf?.(person.id)) ?? person.groups;
   return { ...person, groups };
 }

@@ -2,6 +2,7 @@
  * What a cluster's findings were at the last look, so that the timeline gets an entry when one appears or clears, and none when a
  * look saw the same as before.
  */
+import { z } from 'zod';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import { FINDING_KINDS, type Finding, type FindingKind } from '../../domain/finding/finding.ts';
@@ -24,6 +25,8 @@ import {
   saveMemberMemory,
   type MemberMemory,
 } from './member-states.ts';
+import { parseJson } from '../../domain/base/json.ts';
+import { MEMBER, readableItems, readableValues } from '../call/stored.ts';
 
 /** A finding of the last look. */
 interface Remembered {
@@ -199,25 +202,12 @@ function entry(seen: Seen, kind: 'finding-appeared' | 'finding-cleared' | 'not-s
 
 /** A value that can't be read counts as nothing remembered: the worst is one entry too many. */
 function parseRemembered(text: string | null, names: readonly MemberName[]): readonly Remembered[] {
-  if (text === null) return [];
-  try {
-    const value: unknown = JSON.parse(text);
-    if (Array.isArray(value)) return value.flatMap(rememberedIn);
-    if (typeof value !== 'object' || value === null) return [];
-    return Object.entries(value).flatMap(([id, title]: [string, unknown]) =>
-      typeof title === 'string' ? [{ ...olderFinding(id, names), title }] : [],
-    );
-  } catch {
-    return [];
-  }
+  const value = parseJson(text);
+  const older = Object.entries(OLDER_TITLES.safeParse(value).data ?? {});
+  return REMEMBERED.safeParse(value).data ?? older.map(([id, title]) => ({ ...olderFinding(id, names), title }));
 }
 
-function rememberedIn(value: unknown): readonly Remembered[] {
-  if (typeof value !== 'object' || value === null) return [];
-  if (!('kind' in value) || !('members' in value) || !('title' in value)) return [];
-  const { kind, members, title } = value;
-  if (typeof title !== 'string' || !Array.isArray(members)) return [];
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- names of findings, written by this module alone
-  const names = members.filter((name) => typeof name === 'string') as MemberName[];
-  return [{ kind: FINDING_KINDS.find((each) => each === kind) ?? null, members: names, title }];
-}
+const REMEMBERED = readableItems(
+  z.object({ kind: z.enum(FINDING_KINDS).nullable().catch(null), members: readableItems(MEMBER), title: z.string() }),
+);
+const OLDER_TITLES = readableValues(z.string());

@@ -6,6 +6,7 @@
  * A look that saw nothing new moves only the time of the last look, which is kept in the process and written every few minutes: a
  * restart makes an interval wider, never wrong.
  */
+import { z } from 'zod';
 import type { ClusterName, MemberName } from '../../domain/base/ids.ts';
 import type { ClusterObservation } from '../../domain/facts/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnose/types.ts';
@@ -13,6 +14,8 @@ import type { Sighting } from '../../domain/run/sighting.ts';
 import { MEMBER_STATES, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Store } from '../../ports/store.ts';
 import { memberStateWords, revisionChangedWords } from '../../words/looks.ts';
+import { parseJson } from '../../domain/base/json.ts';
+import { readableValues } from '../call/stored.ts';
 
 export interface MemberMemory {
   /** When that look ended, ms UTC. */
@@ -171,31 +174,11 @@ function keyOf(cluster: ClusterName): string {
 
 /** A value that can't be read counts as nothing remembered: the worst is one entry too many. */
 function parseMemory(text: string | null): MemberMemory | null {
-  if (text === null) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== 'object' || value === null || !('at' in value) || !('states' in value)) return null;
-    const { at, states } = value;
-    if (typeof at !== 'number' || typeof states !== 'object' || states === null) return null;
-    const revisions = 'revisions' in value ? installedIn(value.revisions) : {};
-    return { at, states: Object.fromEntries(Object.entries(states).filter(isKnown)), revisions };
-  } catch {
-    return null;
-  }
+  return MEMORY.safeParse(parseJson(text)).data ?? null;
 }
 
-function isKnown(pair: [string, unknown]): pair is [string, MemberState] {
-  return MEMBER_STATES.some((state) => state === pair[1]);
-}
-
-function installedIn(value: unknown): MemberMemory['revisions'] {
-  if (typeof value !== 'object' || value === null) return {};
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([member, each]: [string, unknown]): [string, Installed][] => {
-      if (typeof each !== 'object' || each === null || !('revision' in each) || !('version' in each)) return [];
-      const { revision, version } = each;
-      if (typeof revision !== 'string') return [];
-      return [[member, { revision, version: typeof version === 'string' ? version : null }]];
-    }),
-  );
-}
+const MEMORY = z.object({
+  at: z.number(),
+  states: readableValues(z.enum(MEMBER_STATES)),
+  revisions: readableValues(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
+});

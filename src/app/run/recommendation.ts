@@ -2,10 +2,13 @@
  * What the planner said beside the plan (is it the recommended one, why not the others), kept so that the approval card can be
  * rendered at any delivery. Written before the run is drafted; one without a run means nothing.
  */
+import { z } from 'zod';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { UpgradeAside } from '../../words/cards/brief.ts';
-import type { Alternative } from '../../domain/plan/plan.ts';
+import { type Alternative, STRATEGIES } from '../../domain/plan/plan.ts';
 import type { Store } from '../../ports/store.ts';
+import { parseJson } from '../../domain/base/json.ts';
+import { MEMBER, readableItems } from '../call/stored.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;
@@ -14,6 +17,13 @@ export interface Recommendation {
   readonly upgrade?: UpgradeAside;
 }
 
+const SESSION = z.object({ member: MEMBER, user: z.string(), command: z.string() });
+const RECOMMENDATION = z.object({
+  recommended: z.boolean(),
+  alternatives: readableItems(z.object({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: z.string() })),
+  upgrade: z.object({ sessions: z.array(SESSION), lastGapMs: z.number().nullable() }).exactOptional(),
+});
+
 const NOTHING: Recommendation = { recommended: false, alternatives: [] };
 
 export async function saveRecommendation(store: Store, run: RunId, said: Recommendation): Promise<void> {
@@ -21,10 +31,7 @@ export async function saveRecommendation(store: Store, run: RunId, said: Recomme
 }
 
 export async function findRecommendation(store: Store, run: RunId): Promise<Recommendation> {
-  const text = await store.getMeta(keyOf(run));
-  // Our own writing, read back from our own database.
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by saveRecommendation alone
-  return text === null ? NOTHING : (JSON.parse(text) as Recommendation);
+  return RECOMMENDATION.safeParse(parseJson(await store.getMeta(keyOf(run)))).data ?? NOTHING;
 }
 
 function keyOf(run: RunId): string {

@@ -2,11 +2,13 @@
  * What was laid ready on members for an upgrade, remembered until it is gone there: after a rejection, an expiry, an abort, a refused plan,
  * and after a Lockstep that died in between. Owns when it may go: no open run needs it, and nobody here is at work with it.
  */
+import { z } from 'zod';
 import type { ClusterName } from '../../domain/base/ids.ts';
 import { brokenOffMessage } from '../../chat/views/staging.ts';
-import type { Address } from '../../ports/chat.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../call/deps.ts';
+import { parseJson } from '../../domain/base/json.ts';
+import { PLATFORM } from '../call/stored.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
 
@@ -33,10 +35,16 @@ export async function whileStaging<T>({ store }: Pick<Deps, 'store'>, cluster: C
   }
 }
 
-interface Place {
-  readonly address: Address;
-  readonly id: string;
-}
+const PLACE = z.object({
+  address: z.object({
+    platform: PLATFORM,
+    channel: z.string(),
+    user: z.string().nullable(),
+    thread: z.string().nullable(),
+  }),
+  id: z.string(),
+});
+type Place = z.infer<typeof PLACE>;
 
 /** The card that shows how far it is, so that it does not stand still for ever where its Lockstep died; null once it says the end. */
 export async function keepCard(
@@ -48,10 +56,9 @@ export async function keepCard(
 }
 
 async function endCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
-  const text = await store.getMeta(cardKeyOf(cluster));
-  if (text === null || text === GONE) return;
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by keepCard alone
-  const { address, id } = JSON.parse(text) as Place;
+  const place = PLACE.safeParse(parseJson(await store.getMeta(cardKeyOf(cluster))));
+  if (!place.success) return;
+  const { address, id } = place.data;
   const rendered = { message: brokenOffMessage(cluster), data: null };
   const delivery = await chats.get(address.platform)?.edit(address, id, rendered);
   if (delivery?.kind !== 'retry') await keepCard(store, cluster, null);

@@ -6,13 +6,8 @@ import pLimit from 'p-limit';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { ClusterName } from '../../domain/base/ids.ts';
 import type { ClusterObservation } from '../../domain/facts/observation.ts';
-import {
-  dueFollowers,
-  type Follower,
-  type OfferMemory,
-  parseOfferMemory,
-  remember,
-} from '../../domain/watch/offer-memory.ts';
+import { dueFollowers, type Follower, type OfferMemory, remember } from '../../domain/watch/offer-memory.ts';
+import { parseOfferMemory } from './remembered.ts';
 import type { OfferReader } from '../call/deps.ts';
 import type { WatchDeps } from './deps.ts';
 

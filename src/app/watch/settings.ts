@@ -2,11 +2,13 @@
  * Whether a cluster is watched, how often, and until when nothing is said of it: the configuration, and over it what people said.
  * Owns that order and the durable record of what they said.
  */
+import { z } from 'zod';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { ClusterName } from '../../domain/base/ids.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { Store } from '../../ports/store.ts';
 import { isConsoleAlone } from '../call/console-alone.ts';
+import { parseJson } from '../../domain/base/json.ts';
 
 export interface WatchSetting {
   /** What a person said; null while the configuration decides. */
@@ -19,6 +21,12 @@ export interface WatchSetting {
 
 /** Period of a cluster that is turned on and has none configured, in ms. */
 const USUAL_PERIOD_MS = 60_000;
+
+const SETTING = z.object({
+  on: z.boolean().nullable().catch(null),
+  mutedUntil: z.number().nullable().catch(null),
+  by: z.string().nullable().catch(null),
+});
 
 const NOTHING_SAID: WatchSetting = { on: null, mutedUntil: null, by: null };
 
@@ -45,20 +53,7 @@ export function isMuted({ mutedUntil }: WatchSetting, now: number): boolean {
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
-  const text = await store.getMeta(keyOf(cluster));
-  if (text === null) return NOTHING_SAID;
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== 'object' || value === null) return NOTHING_SAID;
-    const { on, mutedUntil, by } = { on: null, mutedUntil: null, by: null, ...value } as Record<string, unknown>;
-    return {
-      on: typeof on === 'boolean' ? on : null,
-      mutedUntil: typeof mutedUntil === 'number' ? mutedUntil : null,
-      by: typeof by === 'string' ? by : null,
-    };
-  } catch {
-    return NOTHING_SAID;
-  }
+  return SETTING.safeParse(parseJson(await store.getMeta(keyOf(cluster)))).data ?? NOTHING_SAID;
 }
 
 export async function saveWatchSetting(

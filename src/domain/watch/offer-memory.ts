@@ -1,12 +1,11 @@
 /**
  * What the watch remembers of what the store offers the members, and whom it asks next. Pure. Members that follow one channel on one
  * architecture are asked in turn, one at a time: the answer is normally the same for all of them, and a member that can't reach the
- * store, or that a staged release leaves out, does not make the watch blind. Owns the record and its text form.
+ * store, or that a staged release leaves out, does not make the watch blind. Owns the record.
  */
 import type { MemberName } from '../base/ids.ts';
 import type { ClusterObservation, SnapFacts } from '../facts/observation.ts';
 import type { Offer, OfferAnswer } from '../facts/offer.ts';
-import { isRecord } from './state.ts';
 
 /** Between two questions about one channel, in ms: snapd itself asks the store as often. */
 const ASK_AGAIN_MS = 6 * 3_600_000;
@@ -82,36 +81,4 @@ export function remember(memory: OfferMemory, follower: Follower, answer: OfferA
     answer: answer.kind === 'unknown' ? before : { offer: answer, at },
   };
   return { ...memory, [follower.member]: asked };
-}
-
-/** A text that can't be read counts as nothing remembered: the worst is a question too many. */
-export function parseOfferMemory(text: string | null): OfferMemory {
-  if (text === null) return {};
-  try {
-    const value: unknown = JSON.parse(text);
-    if (!isRecord(value)) return {};
-    return Object.fromEntries(
-      Object.entries(value).flatMap(([member, each]): readonly (readonly [string, Asked])[] => {
-        const asked = askedIn(each);
-        return asked === null ? [] : [[member, asked]];
-      }),
-    );
-  } catch {
-    return {};
-  }
-}
-
-function askedIn(value: unknown): Asked | null {
-  if (!isRecord(value)) return null;
-  const { tracking, revision, triedAt, answer } = value;
-  if (typeof tracking !== 'string' || typeof revision !== 'string' || typeof triedAt !== 'number') return null;
-  return { tracking, revision, triedAt, answer: answerIn(answer) };
-}
-
-function answerIn(value: unknown): Asked['answer'] {
-  if (!isRecord(value) || typeof value['at'] !== 'number' || !isRecord(value['offer'])) return null;
-  const { kind, version, revision } = value['offer'];
-  if (kind === 'up-to-date') return { offer: { kind }, at: value['at'] };
-  if (kind !== 'offered' || typeof version !== 'string' || typeof revision !== 'string') return null;
-  return { offer: { kind, version, revision }, at: value['at'] };
 }

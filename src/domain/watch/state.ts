@@ -1,5 +1,5 @@
 /**
- * What the watch remembers of a cluster from look to look, and across restarts. Owns the record and its text form; what follows from
+ * What the watch remembers of a cluster from look to look, and across restarts. Owns the record; what follows from
  * it is in `decide.ts`.
  */
 
@@ -50,53 +50,4 @@ export const FIRST_STATE: WatchState = {
 export function isWorthKeeping(before: WatchState, after: WatchState): boolean {
   const still = { lastGood: null, silentLooks: 0 };
   return JSON.stringify({ ...before, ...still }) !== JSON.stringify({ ...after, ...still });
-}
-
-/** A text that can't be read counts as nothing remembered: the worst is a thing said twice. */
-export function parseWatchState(text: string | null): WatchState {
-  if (text === null) return FIRST_STATE;
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? stateOf(value) : FIRST_STATE;
-  } catch {
-    return FIRST_STATE;
-  }
-}
-
-function stateOf(value: Readonly<Record<string, unknown>>): WatchState {
-  return {
-    lastGood: numberIn(value['lastGood']),
-    suspicion: suspicionIn(value['suspicion']),
-    badSince: numberIn(value['badSince']),
-    told: textsIn(value['told']),
-    goodSince: numberIn(value['goodSince']),
-    aheadSince: numberIn(value['aheadSince']),
-    hinted: textsIn(value['hinted']),
-    warned: warnedIn(value['warned']),
-    flaps: numberIn(value['flaps']) ?? 0,
-    silentLooks: numberIn(value['silentLooks']) ?? 0,
-  };
-}
-
-function suspicionIn(value: unknown): Suspicion | null {
-  if (!isRecord(value)) return null;
-  const at = numberIn(value['at']);
-  return at === null ? null : { at, keys: textsIn(value['keys']), members: textsIn(value['members']) };
-}
-
-function warnedIn(value: unknown): WatchState['warned'] {
-  if (!isRecord(value)) return {};
-  return Object.fromEntries(Object.entries(value).map(([key, since]) => [key, numberIn(since)]));
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function numberIn(value: unknown): number | null {
-  return typeof value === 'number' && Number.isFinite(value) ? value : null;
-}
-
-function textsIn(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
 }

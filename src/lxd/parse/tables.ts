@@ -2,6 +2,7 @@
  * Result tables in the three forms in which they come: LXD's `/internal/sql` JSON, the box that `lxd sql` draws, and CSV from
  * sqlite3. Owns the forms; what the columns mean is said elsewhere.
  */
+import { parseJson } from '../../domain/base/json.ts';
 
 export type Cell = string | number | null;
 
@@ -14,15 +15,6 @@ const MOST_ROWS = 2000;
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Undefined when the text is no JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }
 
 function toCell(value: unknown): Cell {

@@ -5,7 +5,8 @@ import type { FindingKind } from '../../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import { decide, REFRESH_GRACE_MS, type Surroundings, type Word } from '../../../src/domain/watch/decide.ts';
 import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';
-import { FIRST_STATE, isWorthKeeping, parseWatchState, type WatchState } from '../../../src/domain/watch/state.ts';
+import { FIRST_STATE, isWorthKeeping, type WatchState } from '../../../src/domain/watch/state.ts';
+import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;

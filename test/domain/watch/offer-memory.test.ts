@@ -6,9 +6,9 @@ import {
   findAsked,
   followersOf,
   type OfferMemory,
-  parseOfferMemory,
   remember,
 } from '../../../src/domain/watch/offer-memory.ts';
+import { parseOfferMemory } from '../../../src/app/watch/remembered.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';

@@ -1,0 +1,10 @@
+/** JSON of which nothing is known yet. Whoever reads it holds it against a schema. */
+
+/** Undefined when there is no text, or it is no JSON. */
+export function parseJson(text: string | null): unknown {
+  try {
+    return text === null ? undefined : JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
