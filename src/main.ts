@@ -39,7 +39,7 @@ import { createOfferReader } from './probe/offers.ts';
 import { createStager, type Stager } from './probe/stager.ts';
 import { createProber } from './probe/probe.ts';
 import { createSharedProber } from './probe/shared.ts';
-import { plainText } from './domain/base/phrase.ts';
+import { phraseText } from './domain/base/phrase.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -84,7 +84,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const { metrics } = options;
   const store = metrics === undefined ? opened.value : withStepsCounted(opened.value, metrics);
   const head = store.checkHead();
-  if (!head.ok) log.warn(head.problem.text, { next: plainText(head.problem.next) });
+  if (!head.ok) log.warn(head.problem.text, { next: phraseText(head.problem.next) });
   const tokenKey = await findTokenKey(store, ids);
   const timers = createTimers();
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: options.agentSocket });

@@ -5,14 +5,14 @@ import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
 import { dataFiles } from '../adapters/sqlite/data-files.ts';
 import type { Problem } from '../domain/base/problem.ts';
 import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
-import { usageOf } from '../words/cli/manual.ts';
+import { shellUsageOf } from '../words/cli/manual.ts';
 import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } from '../words/cli/records.ts';
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
-import { plainText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/base/phrase.ts';
 
-const USAGE = usageOf('audit');
+const USAGE = shellUsageOf('audit');
 
 export async function auditCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptions(args, { data: 'string', expect: 'string' } as const, USAGE);
@@ -85,7 +85,7 @@ function headOf(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditRea
 
 function tellProblem({ text, next }: Problem): number {
   tell(`lockstep: ${text}`);
-  tell(`Next: ${plainText(next)}`);
+  tell(`Next: ${phraseText(next)}`);
   return 1;
 }
 

@@ -1,7 +1,7 @@
 /** What goes wrong before anything starts: one sentence and the next step on standard error, and exit code 2. */
 import { visibleLine } from '../chat/visible.ts';
 import type { Problem } from '../domain/base/problem.ts';
-import { plainText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/base/phrase.ts';
 
 export const USAGE_EXIT = 2;
 
@@ -11,6 +11,6 @@ export function tell(line: string): void {
 
 export function complain(problem: Pick<Problem, 'text' | 'next'>): number {
   tell(`lockstep: ${visibleLine(problem.text)}`);
-  tell(`Next: ${visibleLine(plainText(problem.next))}`);
+  tell(`Next: ${visibleLine(phraseText(problem.next))}`);
   return USAGE_EXIT;
 }

@@ -4,7 +4,7 @@ import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { DoctorCheck } from '../app/call/deps.ts';
 import { damagedTimelineWords, littleRoomWords } from '../words/answers/doctor.ts';
 import type { Setup } from './open.ts';
-import { plainText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/base/phrase.ts';
 
 const DISK_WARN_BYTES = 1024 ** 3;
 const DISK_FAIL_BYTES = 64 * 1024 ** 2;
@@ -32,7 +32,7 @@ async function diskCheck(dataDir: string): Promise<DoctorCheck> {
 function databaseCheck(dataDir: string, store: SqliteStore): DoctorCheck {
   const check = { id: 'database', target: dataDir };
   const head = store.checkHead();
-  if (!head.ok) return { ...check, state: 'fail', next: plainText(head.problem.next) };
+  if (!head.ok) return { ...check, state: 'fail', next: phraseText(head.problem.next) };
   const verdict = store.auditVerify();
   if (verdict.ok) return { ...check, state: 'ok', next: null };
   return { ...check, state: 'fail', next: damagedTimelineWords(verdict.sequence) };

@@ -2,7 +2,7 @@
 import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import { OWN_HOST, type Tokens } from './tokens.ts';
-import { checkVariable, parseHost, parsePort, type Variables } from './variables.ts';
+import { checkVariable, parseListenHost, parsePort, type Variables } from './variables.ts';
 
 export interface MetricsAddress {
   readonly port: number;
@@ -15,7 +15,7 @@ export function readMetrics(
   problems: ConfigProblem[],
 ): MetricsAddress | null {
   const port = checkVariable(variables, 'LOCKSTEP_METRICS_PORT', parsePort, problems);
-  const host = checkVariable(variables, 'LOCKSTEP_METRICS_HOST', parseHost, problems) ?? OWN_HOST;
+  const host = checkVariable(variables, 'LOCKSTEP_METRICS_HOST', parseListenHost, problems) ?? OWN_HOST;
   if (port === null) return null;
   if (slack?.receive.kind === 'http' && slack.receive.port === port) {
     const { file, line } = variables.get('LOCKSTEP_METRICS_PORT') ?? { file: 'environment', line: null };

@@ -1,6 +1,6 @@
 /** How long Lockstep keeps its own records: `keep` in `clusters.yaml`. */
 import { checked } from './checked.ts';
-import { parseDuration } from './values.ts';
+import { parseBoundedDuration } from './values.ts';
 import type { Reading } from './yaml-document.ts';
 import { readFields, type Field } from './yaml-fields.ts';
 
@@ -17,7 +17,11 @@ export function readKeep(reading: Reading, field: Field | undefined): KeepPolicy
     field === undefined ? null : readFields(reading, field, { required: [], optional: ['runs', 'exports'] });
   return {
     // What the watch and "status --since" look back on stays.
-    runsMs: checked(reading, fields?.get('runs'), (text) => parseDuration(text, { least: '30d', most: '3650d' })),
-    exportsMs: checked(reading, fields?.get('exports'), (text) => parseDuration(text, { least: '1d', most: '3650d' })),
+    runsMs: checked(reading, fields?.get('runs'), (text) =>
+      parseBoundedDuration(text, { least: '30d', most: '3650d' }),
+    ),
+    exportsMs: checked(reading, fields?.get('exports'), (text) =>
+      parseBoundedDuration(text, { least: '1d', most: '3650d' }),
+    ),
   };
 }

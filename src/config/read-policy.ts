@@ -5,7 +5,7 @@ import { checked, checkedList } from './checked.ts';
 import type { Advice } from '../words/advice.ts';
 import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
-import { parseDuration, parsePrincipal, parseTimeOfDay, parseTimeZone } from './values.ts';
+import { parseBoundedDuration, parsePrincipal, parseTimeOfDay, parseTimeZone } from './values.ts';
 import { report, warn, type Reading } from './yaml-document.ts';
 import { type Field, readBoolean, readFields, readInteger } from './yaml-fields.ts';
 
@@ -73,7 +73,7 @@ export function readApprovals(reading: Reading, field: Field | undefined, roles:
 }
 
 function parseExpiry(text: string): Result<number, Advice> {
-  return parseDuration(text, { least: '1m', most: '7d' });
+  return parseBoundedDuration(text, { least: '1m', most: '7d' });
 }
 
 /** People who are named one by one can be counted; a group or a role can't. */
@@ -113,7 +113,7 @@ export function readBackups(reading: Reading, field: Field | undefined): BackupP
   if (fields === null) return DEFAULT_BACKUPS;
   const keep = fields.get('keep');
   const olderThan = checked(reading, fields.get('olderThan'), (text) =>
-    parseDuration(text, { least: '1d', most: '3650d' }),
+    parseBoundedDuration(text, { least: '1d', most: '3650d' }),
   );
   return {
     keep: (keep === undefined ? null : readInteger(reading, keep, { least: 1, most: 1000 })) ?? DEFAULT_BACKUPS.keep,
@@ -125,5 +125,5 @@ export function readBackups(reading: Reading, field: Field | undefined): BackupP
 export function readWatch(reading: Reading, field: Field | undefined): number | null {
   const fields = field === undefined ? null : readFields(reading, field, { required: ['every'], optional: [] });
   if (fields === null) return null;
-  return checked(reading, fields.get('every'), (text) => parseDuration(text, { least: '10s', most: '1d' }));
+  return checked(reading, fields.get('every'), (text) => parseBoundedDuration(text, { least: '10s', most: '1d' }));
 }

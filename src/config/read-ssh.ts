@@ -10,7 +10,7 @@ import { findKeyProblem } from './key-file.ts';
 import { expandPath } from './paths.ts';
 import { FILE_FAULTS } from '../words/configuration/files.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
-import { parseDuration, parseJump } from './values.ts';
+import { parseBoundedDuration, checkJump } from './values.ts';
 import { report, reportAbsence, warn, type Reading } from './yaml-document.ts';
 import { type Field, type Fields, readBoolean, readFields, readText } from './yaml-fields.ts';
 
@@ -33,14 +33,14 @@ export function readSsh(reading: Reading, field: Field, around: Surroundings): S
   const knownHostsPath = readKnownHosts(reading, fields.get('knownHosts'), around);
   const login = readLogin(reading, field, fields, around);
   const sudo = readFlag(reading, fields.get('sudo'));
-  const jump = checked(reading, fields.get('jump'), parseJump);
+  const jump = checked(reading, fields.get('jump'), checkJump);
   const timeoutMs = fields.has('timeout') ? checked(reading, fields.get('timeout'), parseTimeout) : 10_000;
   if (user === null || knownHostsPath === null || timeoutMs === null) return null;
   return { user, ...login, knownHostsPath, sudo, jump, timeoutMs };
 }
 
 function parseTimeout(text: string) {
-  return parseDuration(text, { least: '1s', most: '5m' });
+  return parseBoundedDuration(text, { least: '1s', most: '5m' });
 }
 
 function parseUser(text: string) {

@@ -7,7 +7,7 @@ import type { ConfigProblem } from './problem.ts';
 import {
   checkVariable,
   parseDiscordToken,
-  parseHost,
+  parseListenHost,
   parsePort,
   parseSigningSecret,
   parseSlackToken,
@@ -41,7 +41,7 @@ export function readTokens(
   const appToken = checkVariable(variables, 'SLACK_APP_TOKEN', parseSlackToken('xapp-'), problems);
   const signingSecret = checkVariable(variables, 'SLACK_SIGNING_SECRET', parseSigningSecret, problems);
   const port = checkVariable(variables, 'SLACK_PORT', parsePort, problems);
-  const host = checkVariable(variables, 'SLACK_HOST', parseHost, problems) ?? OWN_HOST;
+  const host = checkVariable(variables, 'SLACK_HOST', parseListenHost, problems) ?? OWN_HOST;
   const token = checkVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
   const guildId = checkVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   checkSlack(variables, problems);

@@ -1,6 +1,6 @@
 /** Single values of the configuration: durations, hosts, principals, times of day. Each parser answers the value or what is wrong. */
 import { isIPv4, isIPv6 } from 'node:net';
-import { parseDuration as readDuration } from '../domain/base/duration.ts';
+import { parseDuration } from '../domain/base/duration.ts';
 import { err, ok, type Result } from '../domain/base/result.ts';
 import type { Advice } from '../words/advice.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
@@ -12,15 +12,15 @@ export interface DurationBounds {
 }
 
 /** A span of time in ms. A bare number is refused: seconds or minutes would be a guess. */
-export function parseDuration(text: string, bounds: DurationBounds): Result<number, Advice> {
-  const ms = readDuration(text);
+export function parseBoundedDuration(text: string, bounds: DurationBounds): Result<number, Advice> {
+  const ms = parseDuration(text);
   if (!ms.ok) return err(VALUE_FAULTS.span(text, ms.error, bounds));
   const isWithin = ms.value >= boundOf(bounds.least) && ms.value <= boundOf(bounds.most);
   return isWithin ? ms : err(VALUE_FAULTS.span(text, null, bounds));
 }
 
 function boundOf(text: string): number {
-  const bound = readDuration(text);
+  const bound = parseDuration(text);
   if (!bound.ok) throw new Error(`a bound that is no span of time: ${text}`);
   return bound.value;
 }
@@ -52,7 +52,7 @@ function parseIpv4(text: string): Result<string, Advice> {
 const JUMP = /^(?:([^@\s-][^@\s]*)@)?(\[[^\]]+\]|[^:@\s[\]]+)(?::(\d{1,5}))?$/;
 
 /** `[user@]host[:port]`, an IPv6 address in brackets; kept as written. */
-export function parseJump(text: string): Result<string, Advice> {
+export function checkJump(text: string): Result<string, Advice> {
   const match = JUMP.exec(text);
   const port = Number(match?.[3] ?? 22);
   if (match !== null && parseHost(match[2] ?? '').ok && port >= 1 && port <= 65_535) return ok(text);

@@ -121,7 +121,7 @@ export function parsePort(value: string): Result<number, Advice> {
 }
 
 /** An address of this machine, or a name that leads to one. */
-export function parseHost(value: string): Result<string, Advice> {
+export function parseListenHost(value: string): Result<string, Advice> {
   if (isIP(value) !== 0 || /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/i.test(value)) return ok(value);
   return err(ENVIRONMENT_FAULTS.listen(value));
 }

@@ -29,9 +29,9 @@ import { giveBack, hasOutlived, hold, VERIFY_NEED_MS } from './hold.ts';
 import { lookAgain, type Seen } from './look-again.ts';
 import { pruneBackups } from './prune.ts';
 import { findStart } from './start-record.ts';
-import { plainText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/base/phrase.ts';
 import { leftBy } from '../domain/run/left-behind.ts';
-import { openSteps, runSteps } from './step.ts';
+import { stepsToDo, runSteps } from './step.ts';
 
 /** Between two looks while members come up. */
 const PROBE_EVERY_MS = 2_000;
@@ -55,7 +55,7 @@ export async function finish(context: RunContext, run: Run): Promise<Run> {
     const seen = await lookAgain(context);
     history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
     // Such as automatic healing, which goes back when every member serves and never before.
-    const due = openSteps(context, now).filter(({ stage }) => stage.after === 'verify');
+    const due = stepsToDo(context, now).filter(({ stage }) => stage.after === 'verify');
     const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
     if (met && due.length === 0)
       return (
@@ -102,7 +102,7 @@ function stillOpen({ givenUp }: Plan, { findings }: Seen['diagnosis']): readonly
     {
       code: 'not-in-step',
       title: titleOf(open),
-      next: plainText(actOf(open)),
+      next: phraseText(actOf(open)),
       ...(command === null ? {} : { command }),
     },
   ];

@@ -22,7 +22,7 @@ const RECONNECT_PAUSE_MS = 3_000;
 const WATCH_EVERY_MS = 5_000;
 
 /** Those that are still to be done, in the order of the plan. */
-export function openSteps({ again }: RunContext, run: Run): readonly RunStep[] {
+export function stepsToDo({ again }: RunContext, run: Run): readonly RunStep[] {
   return stepsOf(run).filter((step) => step.record.state !== 'done' || again.has(step.key));
 }
 

@@ -10,7 +10,7 @@ import { abortRun, pauseRun, stopAtSteps } from './end.ts';
 import { finish } from './finish.ts';
 import { hasOutlived, hold, needOf, VERIFY_NEED_MS } from './hold.ts';
 import { preparePatchAgain } from './patch-again.ts';
-import { openSteps, runSteps } from './step.ts';
+import { stepsToDo, runSteps } from './step.ts';
 
 /** Returns the run when it ended or paused, or as it stands when the process drains. */
 export async function work(context: RunContext): Promise<Run> {
@@ -18,7 +18,7 @@ export async function work(context: RunContext): Promise<Run> {
     const run = await context.journal.read();
     if (run.state !== 'running' || context.draining.aborted) return run;
     if (run.abortRequestedBy !== null) return abortRun(context, run);
-    const ahead = openSteps(context, run).filter((step) => step.stage.after === undefined);
+    const ahead = stepsToDo(context, run).filter((step) => step.stage.after === undefined);
     const stage = ahead[0]?.stage;
     const { refused } = await hold(context, run, stage === undefined ? VERIFY_NEED_MS : needOf(context, stage));
     if (refused.length > 0) return pauseRun(context, refused);

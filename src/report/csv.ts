@@ -5,7 +5,7 @@
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { visibleLine, visibleLines } from '../domain/base/visible.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { textOf } from '../words/report/phrases.ts';
+import { entryText } from '../words/report/phrases.ts';
 import { isoTime } from '../words/cards/values.ts';
 
 export const CSV_COLUMNS = [
@@ -57,7 +57,7 @@ function rowOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] 
     entry.finding ?? '',
     (entry.members ?? []).join(' '),
     visibleLine(entry.actor),
-    textOf(entry),
+    entryText(entry),
     visibleLines(entry.evidence ?? '').join('\n'),
     visibleLine(entry.author ?? ''),
     visibleLine(entry.link ?? ''),

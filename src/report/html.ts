@@ -11,12 +11,20 @@ import { PAGE_SCRIPT, PAGE_STYLE, contentPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { reportSvg } from './svg/picture.ts';
 import { commandsRun } from './commands-run.ts';
-import { groupOf, isOneDay, KIND_GROUPS, marksOf, runWords, stepWords, titleOf } from '../words/report/phrases.ts';
+import {
+  groupOf,
+  isOneDay,
+  KIND_GROUPS,
+  marksOf,
+  runSummaryWords,
+  stepOutcomeWords,
+  reportTitle,
+} from '../words/report/phrases.ts';
 import { isoTime, shortTime } from '../words/cards/values.ts';
-import { REPORT_PAGE, chainWords } from '../words/report/page.ts';
+import { REPORT_PAGE, chainHeadWords } from '../words/report/page.ts';
 
 export function reportHtml(subject: ReportSubject): string {
-  const title = escape(titleOf(subject));
+  const title = escape(reportTitle(subject));
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -43,7 +51,7 @@ export function reportHtml(subject: ReportSubject): string {
     ...section('helped', 'What helped', list(helpedBy(subject), REPORT_PAGE.nothingHelped())),
     ...section('left', REPORT_PAGE.leftToDo(), list(leftToDo(subject), REPORT_PAGE.nothingLeft())),
     '</main>',
-    `<footer><p>${chainWords(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
+    `<footer><p>${chainHeadWords(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
@@ -130,7 +138,7 @@ function commands(runs: readonly Run[]): readonly string[] {
   return runs.flatMap((run) => {
     const sent = commandsRun(run).map(({ id, text, steps }) => {
       const members = steps.map(
-        (step) => `<li><strong>${escape(step.member)}</strong>: ${escape(stepWords(step))}</li>`,
+        (step) => `<li><strong>${escape(step.member)}</strong>: ${escape(stepOutcomeWords(step))}</li>`,
       );
       const on = escape(steps.map(({ member }) => member).join(', '));
       return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
@@ -141,7 +149,7 @@ function commands(runs: readonly Run[]): readonly string[] {
     const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
     return [
       `<h3>Run ${run.id}: ${run.strategy}</h3>`,
-      `<p>${escape(runWords(run))}</p>`,
+      `<p>${escape(runSummaryWords(run))}</p>`,
       ...why,
       ...end,
       '<div class="sent">',

@@ -9,15 +9,15 @@ import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
 import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../words/report/sections.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { commandsRun } from './commands-run.ts';
-import { marksOf, runWords, stepWords, titleOf } from '../words/report/phrases.ts';
+import { marksOf, runSummaryWords, stepOutcomeWords, reportTitle } from '../words/report/phrases.ts';
 import { shortTime } from '../words/cards/values.ts';
-import { REPORT_PAGE, chainWords } from '../words/report/page.ts';
+import { REPORT_PAGE, chainHeadWords } from '../words/report/page.ts';
 
 const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
 
 export function reportMarkdown(subject: ReportSubject): string {
   return [
-    `# ${escape(titleOf(subject))}`,
+    `# ${escape(reportTitle(subject))}`,
     '',
     REPORT_PAGE.made(shortTime(subject.madeAt), escape(subject.generator)),
     '',
@@ -31,7 +31,7 @@ export function reportMarkdown(subject: ReportSubject): string {
       ...leftToDo(subject).map((line) => `- [ ] ${escape(line)}`),
       ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),
     ]),
-    chainWords(subject, (text) => `\`${text}\``),
+    chainHeadWords(subject, (text) => `\`${text}\``),
     '',
   ].join('\n');
 }
@@ -85,7 +85,7 @@ function commands(runs: readonly Run[]): readonly string[] {
     const sent = commandsRun(run).flatMap(({ id, text, steps }) => [
       `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
       '',
-      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(stepWords(step))}`),
+      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(stepOutcomeWords(step))}`),
       '',
       ...fenceMarkdown(text, 'sh'),
       '',
@@ -94,6 +94,6 @@ function commands(runs: readonly Run[]): readonly string[] {
     const told = explanationWords(run);
     const end = told === null ? [] : [escape(told), ''];
     const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
-    return [`### Run ${run.id}: ${run.strategy}`, '', escape(runWords(run)), '', ...why, ...end, ...none];
+    return [`### Run ${run.id}: ${run.strategy}`, '', escape(runSummaryWords(run)), '', ...why, ...end, ...none];
   });
 }

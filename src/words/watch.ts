@@ -32,7 +32,7 @@ export function troubleWords({ kind, finding }: Trouble, stuck: Stuck | null): s
 }
 
 /** What comes to no member by itself is an offer, and no trouble ahead. */
-export function warningWords(cluster: string, warning: Trouble): string {
+export function forewarningWords(cluster: string, warning: Trouble): string {
   const isOffer = warning.severity === 'info' && warning.finding.way.command?.name === 'upgrade';
   return `${cluster}${isOffer ? '' : ', before it becomes trouble'}: ${troubleWords(warning, null)}`;
 }

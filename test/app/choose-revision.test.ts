@@ -4,7 +4,7 @@ import { chooseTarget, type Known } from '../../src/app/upgrade/choose-revision.
 import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
 import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
 import { noTargetNext, noTargetWords } from '../../src/words/answers/upgrade.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 const PROD = requireClusterName('prod');
 const AMD = 'x86_64';
@@ -35,7 +35,7 @@ function choose(members: readonly Spec[], more: Partial<Known> = {}) {
     ...more,
   });
   if (!answer.ok)
-    return `${answer.error.of}: ${noTargetWords(answer.error)} ${plainText(noTargetNext(PROD, answer.error))}`;
+    return `${answer.error.of}: ${noTargetWords(answer.error)} ${phraseText(noTargetNext(PROD, answer.error))}`;
   const { to, revisions, channel } = answer.value;
   return { to, revisions: [...revisions.values()], ...(channel === null ? {} : { channel }) };
 }

@@ -5,7 +5,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import { parseLine, type ParsedLine } from '../../src/app/line/parse.ts';
 import { MAX_LINE } from '../../src/app/line/tokenize.ts';
 import type { Problem } from '../../src/domain/base/problem.ts';
-import { bare, plainText } from '../../src/domain/base/phrase.ts';
+import { bare, phraseText } from '../../src/domain/base/phrase.ts';
 
 const CLUSTERS = ['prod', 'lab-2'];
 
@@ -198,7 +198,7 @@ describe('a line that is refused', () => {
   test('what it offers names a cluster that is there', () => {
     const missing = (line: string) => {
       const parsed = parseLine(line, COMMANDS, ['lab-2', 'lab-3']);
-      return parsed.ok ? null : plainText(parsed.error.next);
+      return parsed.ok ? null : phraseText(parsed.error.next);
     };
     expect(missing('recover')).toBe('recover lab-2');
     expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
@@ -253,7 +253,7 @@ describe('any line at all', () => {
           expect(Object.keys(parsed.value.values).sort()).toEqual(Object.keys(parsed.value.command.params).sort());
         } else {
           expect(parsed.error.text).not.toBe('');
-          expect(plainText(parsed.error.next)).not.toBe('');
+          expect(phraseText(parsed.error.next)).not.toBe('');
         }
       }),
       { numRuns: 2000 },

@@ -19,7 +19,7 @@ import { planWords } from '../../src/words/plans/index.ts';
 import { stageTitle } from '../../src/words/plans/stages.ts';
 import { evidenceWords } from '../../src/words/evidence.ts';
 import { aCluster } from '../support/cluster.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
@@ -91,7 +91,7 @@ function replayObservation(observation) {
             steps: planned.plan.stages.map((stage) => stageTitle(planned.plan, stage)),
             warnings: planWords(planned.plan).warnings,
           }
-        : { refusal: planned.refusal.reasons, next: plainText(planned.refusal.next) },
+        : { refusal: planned.refusal.reasons, next: phraseText(planned.refusal.next) },
   };
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { phraseParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
-import { bare, lxd, phrase, plainText, startOf } from '../../src/domain/base/phrase.ts';
+import { bare, lxd, phrase, phraseText, startOf } from '../../src/domain/base/phrase.ts';
 import { refusalNext } from '../../src/words/acts.ts';
 import { cardWords } from '../../src/words/runs/run.ts';
 
@@ -44,8 +44,8 @@ test('whatever a member or a person wrote stays text', () => {
 
 test('where words are cut, a command is whole or gone', () => {
   const words = phrase`Look. Then ${lxd('recover prod --dry-run')}.`;
-  expect(plainText(startOf(words, 5))).toBe('Look.');
-  expect(plainText(startOf(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
+  expect(phraseText(startOf(words, 5))).toBe('Look.');
+  expect(phraseText(startOf(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
 });
 
 test('a card tells once of a step that went the same way on several members, and by its title', () => {

@@ -7,7 +7,7 @@ import { evidenceWords } from '../../src/words/evidence.ts';
 import { observationOf } from './observation.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 export function evidenceInWords({ says, ...one }: Evidence) {
   return { ...one, text: evidenceWords({ says }) };
@@ -15,7 +15,7 @@ export function evidenceInWords({ says, ...one }: Evidence) {
 
 /** Also as it is read. */
 export function inWords(finding: Finding) {
-  const way = { ...finding.way, act: plainText(actOf(finding)) };
+  const way = { ...finding.way, act: phraseText(actOf(finding)) };
   const evidence = finding.evidence.map(evidenceInWords);
   return { ...finding, evidence, title: titleOf(finding), cause: causeOf(finding), way, next: nextOf(finding) };
 }

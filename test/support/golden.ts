@@ -13,7 +13,7 @@ import { RELEASES } from './releases.ts';
 import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
 import { checkWords } from '../../src/words/move-verdicts.ts';
 import { evidenceWords } from '../../src/words/evidence.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 export interface Scenario {
   /** File name of the golden. */
@@ -96,7 +96,7 @@ function describeRefusal({ cluster, reasons, next }: Refusal): readonly string[]
   return [
     `  refused, ${cluster}`,
     ...reasons.map(({ code, text }) => `    ${code}: ${text}`),
-    `    Next: ${plainText(next)}`,
+    `    Next: ${phraseText(next)}`,
   ];
 }
 

@@ -12,7 +12,7 @@ import { aCluster } from './cluster.ts';
 import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 export const RUN = requireRunId('rtest01');
 
@@ -40,7 +40,7 @@ export function plan(observation: ClusterObservation, options: Partial<PlanInput
   const planned = plannedInWords(planRecovery(inputOf(observation, options), VERBS));
   return planned.kind === 'plan'
     ? { ...planned, plan: told(planned.plan) }
-    : { ...planned, refusal: { ...planned.refusal, next: plainText(planned.refusal.next) } };
+    : { ...planned, refusal: { ...planned.refusal, next: phraseText(planned.refusal.next) } };
 }
 
 function told(made: Plan): ToldPlan {

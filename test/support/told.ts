@@ -1,7 +1,7 @@
 /** What a person is told of each of several situations, as text to be held against a file: every reason, and the way forward. */
 import type { Plan, PlanStep } from '../../src/domain/plan/plan.ts';
 import type { Told } from './planning.ts';
-import { plainText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/base/phrase.ts';
 
 type Situations = Readonly<Record<string, () => Told>>;
 
@@ -12,7 +12,7 @@ export function told(situations: Situations): string {
       ? [`plan: ${planned.plan.strategy}`]
       : [
           ...planned.refusal.reasons.map(({ code, text }) => `${code}: ${text}`),
-          `Next: ${plainText(planned.refusal.next)}`,
+          `Next: ${phraseText(planned.refusal.next)}`,
         ],
   );
 }

@@ -4,12 +4,12 @@
  * method which Slack wants left alone for a while is not asked meanwhile, by whomever: its limits are those of the whole workspace
  * (https://docs.slack.dev/apis/web-api/rate-limits).
  */
-import { webApi } from '@slack/bolt';
-import type { Logger } from '@slack/bolt';
+import { webApi, type Logger } from '@slack/bolt';
 import { uploadLimitMs } from '../../chat/upload.ts';
 import type { FilePart } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
-import { isRecord, type Json } from './json.ts';
+import { isRecord } from '../../domain/base/json.ts';
+import type { Json } from './json.ts';
 
 export interface SlackApi {
   call(method: string, args: Json): Promise<Json>;

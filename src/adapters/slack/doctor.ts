@@ -9,7 +9,7 @@ import { codeOf, failureOf } from './errors.ts';
 import { recordOf, type Json } from './json.ts';
 import { readGroup } from './people.ts';
 import { SCOPES } from './registration.ts';
-import { clockWords, addScopeWords, SLACK_DOCTOR } from '../../words/slack/doctor.ts';
+import { slackClockWords, addScopeWords, SLACK_DOCTOR } from '../../words/slack/doctor.ts';
 
 export interface CheckOptions {
   readonly api: Pick<SlackApi, 'call' | 'clockOffsetMs'>;
@@ -43,7 +43,7 @@ function checkClock({ api, connection }: CheckOptions): readonly DoctorCheck[] {
   const isHeard = connection.openSocket !== null || ahead < CLOCK_FAIL_MS;
   if (isHeard && Math.abs(ahead) < CLOCK_WARN_MS)
     return [{ id: 'slack-clock', target: TARGET, state: 'ok', next: null }];
-  const next = clockWords(ahead, isHeard);
+  const next = slackClockWords(ahead, isHeard);
   return [{ id: 'slack-clock', target: TARGET, state: isHeard ? 'warn' : 'fail', next }];
 }
 

@@ -1,9 +1,7 @@
 /** Objects of which nothing is known yet: what Slack sends is looked at field by field. */
-export type Json = Readonly<Record<string, unknown>>;
+import { isRecord } from '../../domain/base/json.ts';
 
-export function isRecord(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+export type Json = Readonly<Record<string, unknown>>;
 
 export function recordOf(value: unknown, key: string): Json {
   const found = isRecord(value) ? value[key] : undefined;

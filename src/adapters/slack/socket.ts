@@ -6,9 +6,9 @@
  */
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
 import type { Log, Timers } from '../../ports/system.ts';
-import { isRecord, stringOf } from './json.ts';
+import { isRecord, parseJson } from '../../domain/base/json.ts';
+import { stringOf } from './json.ts';
 import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
-import { parseJson } from '../../domain/base/json.ts';
 
 /** One way to receive. */
 export interface Link {

@@ -17,7 +17,7 @@ import type { WatchSays } from '../../domain/says/entry.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Word } from '../../domain/watch/decide.ts';
 import type { Address } from '../../ports/chat.ts';
-import { overWords, troubleTitle, troubleWords, warningWords } from '../../words/watch.ts';
+import { overWords, troubleTitle, troubleWords, forewarningWords } from '../../words/watch.ts';
 import { evidenceWords } from '../../words/evidence.ts';
 import { isConsoleAlone } from '../call/console-alone.ts';
 import { momentOf } from '../look/findings-memory.ts';
@@ -131,7 +131,7 @@ async function tellWarnings(deps: WatchDeps, cluster: ClusterConfig, { warnings 
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...entryOf(cluster, open, saysAbout(code, warning.finding), warningWords(cluster.name, warning)),
+      ...entryOf(cluster, open, saysAbout(code, warning.finding), forewarningWords(cluster.name, warning)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,

@@ -8,10 +8,10 @@ import type { Action, Message } from '../message.ts';
 import { orUnknown } from '../../words/cards/values.ts';
 import { plural } from '../../words/grammar.ts';
 import { VERDICT_WORDS, ANSWER_CARD } from '../../words/cards/answers.ts';
-import { plainText } from '../../domain/base/phrase.ts';
+import { phraseText } from '../../domain/base/phrase.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
-  return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: plainText(refusal.next) };
+  return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: phraseText(refusal.next) };
 }
 
 /** `title` says what was refused: "Not recovering prod". Nothing was changed, or it would be no refusal. */
@@ -42,7 +42,7 @@ const MOST_NAMED = 3;
 const MATTERS_WHO: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
 
 export function problemData(problem: Problem): ProblemData {
-  return { kind: 'problem', code: problem.code, text: problem.text, next: plainText(problem.next) };
+  return { kind: 'problem', code: problem.code, text: problem.text, next: phraseText(problem.next) };
 }
 
 export function problemMessage(problem: Problem): Message {

@@ -33,7 +33,7 @@ import { exactTexts } from './plan.ts';
 import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN } from '../../words/cards/values.ts';
 import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
-import { plainText, startOf } from '../../domain/base/phrase.ts';
+import { phraseText, startOf } from '../../domain/base/phrase.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -278,7 +278,7 @@ function toneOfState(state: RunState): Tone {
 function explanationBlocks({ explanation }: Run, lines: number = Infinity): readonly Block[] {
   // The reason of a rejection stands with who rejected.
   const told = cardWords((explanation ?? []).filter((one) => one.code !== 'reason'));
-  const sentences = sentencesOf(plainText(told));
+  const sentences = sentencesOf(phraseText(told));
   const shown = fitting(sentences, lines);
   const words = shown.length === sentences.length ? told : startOf(told, shown.join(' ').length);
   return shown.length === 0 ? [] : [text(...phraseParts(words))];

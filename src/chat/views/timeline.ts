@@ -24,7 +24,7 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { describeDuration } from '../../words/spans.ts';
 import { isoTime, shortTime } from '../../words/cards/values.ts';
 import { TIMELINE_CARD } from '../../words/cards/timeline.ts';
-import { joined, plainText } from '../../domain/base/phrase.ts';
+import { joined, phraseText } from '../../domain/base/phrase.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -237,7 +237,7 @@ function firstLine(evidence: string): string {
 
 /** One line in the thread of a card, which says the rest; the timeline has all of it. */
 export function milestoneMessage(entry: TimelineEntry): Message {
-  const line = shortened(`${plainText(entryWords(entry).told)}${quoteOf(entry)}`, LONGEST_MILESTONE);
+  const line = shortened(`${phraseText(entryWords(entry).told)}${quoteOf(entry)}`, LONGEST_MILESTONE);
   return message(line, toneOf(entry), [isLoud(entry) ? text(strong(line)) : text(line)]);
 }
 
@@ -248,7 +248,7 @@ const LONGEST_MILESTONE = 80;
 export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
   const { told: first, next } = entryWords(entry);
   const words = joined([first, quoteOf(entry)]);
-  const told = plainText(words);
+  const told = phraseText(words);
   const blocks = [
     text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : phraseParts(words))),
     ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),

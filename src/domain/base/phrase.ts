@@ -41,7 +41,7 @@ export function piecesOf(words: Phrase): readonly Piece[] {
   return typeof words === 'string' ? [words] : words;
 }
 
-export function plainText(words: Phrase): string {
+export function phraseText(words: Phrase): string {
   return piecesOf(words)
     .map((piece) => (typeof piece === 'string' ? piece : `${piece.prefix}${piece.line}`))
     .join('');
@@ -52,7 +52,7 @@ export function startOf(words: Phrase, length: number): Phrase {
   let left = length;
   return piecesOf(words).flatMap((piece) => {
     const room = left;
-    left -= plainText([piece]).length;
+    left -= phraseText([piece]).length;
     if (room <= 0) return [];
     return [typeof piece === 'string' ? piece.slice(0, room) : piece];
   });

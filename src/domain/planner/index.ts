@@ -14,7 +14,7 @@ import type { Answer } from './answer.ts';
 import { startsOf } from './autostart.ts';
 import { alternativesTo, recommendedOf } from './choose.ts';
 import { asDiagnosed } from './diagnosed.ts';
-import { nextOf } from './next.ts';
+import { wayAfterRefusal } from './next.ts';
 import { numbered } from './steps.ts';
 
 export type { PlanInput } from '../strategies/shared/view.ts';
@@ -44,7 +44,7 @@ export function baselineOf(input: PlanInput): Baseline {
 }
 
 function refuse(view: PlannerView, reasons: readonly Reason[], instead: Strategy | null): Answer {
-  const way = nextOf(view, { reasons, possible: instead, usual: RULES['patch-in-place'].against(view) });
+  const way = wayAfterRefusal(view, { reasons, possible: instead, usual: RULES['patch-in-place'].against(view) });
   return {
     kind: 'refusal',
     cluster: view.input.cluster.name,

@@ -23,7 +23,7 @@ export interface Refused {
   readonly usual: readonly Reason[];
 }
 
-export function nextOf(view: PlannerView, { reasons, possible, usual }: Refused): FindingWay {
+export function wayAfterRefusal(view: PlannerView, { reasons, possible, usual }: Refused): FindingWay {
   const cluster = view.input.cluster.name;
   if (possible !== null) {
     const act: ActSays = { of: 'safe-now', byHand: RULES[possible].byHand?.(view) ?? null };

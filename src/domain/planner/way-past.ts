@@ -5,7 +5,7 @@
 import type { Finding, FindingWay } from '../finding/finding.ts';
 import type { Strategy } from '../plan/plan.ts';
 import { STRATEGIES } from '../plan/plan.ts';
-import { nextOf } from './next.ts';
+import { wayAfterRefusal } from './next.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 import { recommendedOf } from './choose.ts';
 import { RULES } from '../strategies/index.ts';
@@ -44,7 +44,7 @@ function wayPast(view: PlannerView, named: Strategy | null): FindingWay | null {
   const usual = RULES['patch-in-place'].against(view);
   const reasons = named === null && recommended !== null ? [] : RULES[named ?? 'patch-in-place'].against(view);
   if (reasons.length === 0) return null;
-  return wayOfKind(view, reasons) ?? nextOf(view, { reasons, possible: recommended, usual });
+  return wayOfKind(view, reasons) ?? wayAfterRefusal(view, { reasons, possible: recommended, usual });
 }
 
 /** A finding of the same kind as the first reason knows best what to do about it. */

@@ -3,8 +3,7 @@ import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/facts
 import { err, ok } from '../../domain/base/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { isRecord } from './tables.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { isRecord, parseJson } from '../../domain/base/json.ts';
 import { UNREAD } from '../../words/unread.ts';
 
 const MOST_EXTENSIONS = 5000;

@@ -146,7 +146,7 @@ export function parseBinaries(
 }
 
 /** Hostname and machine, of `uname -nm`. */
-export function parseHost(parts: Parts): { readonly hostname: string | null; readonly architecture: string | null } {
+export function parseMachine(parts: Parts): { readonly hostname: string | null; readonly architecture: string | null } {
   const part = parts.get('host');
   const [hostname = null, architecture = null] = part?.code === 0 ? decodeText(part.bytes).trim().split(/\s+/) : [];
   return {

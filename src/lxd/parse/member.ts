@@ -5,7 +5,7 @@
 import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/facts/observation.ts';
 import type { ReleaseTable } from '../../domain/facts/release.ts';
 import { parseApi, parseClusterList, parseReady } from './api.ts';
-import { parseBinaries, parseHost, type BinariesFacts, type MeasuredBinary } from './binary.ts';
+import { parseBinaries, parseMachine, type BinariesFacts, type MeasuredBinary } from './binary.ts';
 import { parseAutostart } from './autostart.ts';
 import { decodeText } from './bytes.ts';
 import { parseDatabases } from './database.ts';
@@ -114,7 +114,7 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
   const api = ready === 'ready' ? take(parseApi(parts)) : null;
   const clustered = api?.clustered ?? (database.clusterAddress === undefined ? null : database.clusterAddress !== null);
   const facts: MemberFacts = {
-    ...parseHost(parts),
+    ...parseMachine(parts),
     clockOffsetMs: clockOffset(frame, context.sentAt, context.receivedAt),
     install,
     snap,

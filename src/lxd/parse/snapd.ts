@@ -2,8 +2,7 @@
 import type { SnapChange } from '../../domain/facts/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { Parts } from './part.ts';
-import { isRecord } from './tables.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { isRecord, parseJson } from '../../domain/base/json.ts';
 import { parseTime } from './times.ts';
 
 const MOST_CHANGES = 1000;

@@ -2,7 +2,7 @@
  * Result tables in the three forms in which they come: LXD's `/internal/sql` JSON, the box that `lxd sql` draws, and CSV from
  * sqlite3. Owns the forms; what the columns mean is said elsewhere.
  */
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson, isRecord } from '../../domain/base/json.ts';
 
 export type Cell = string | number | null;
 
@@ -12,10 +12,6 @@ export interface Table {
 }
 
 const MOST_ROWS = 2000;
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function toCell(value: unknown): Cell {
   return typeof value === 'string' || typeof value === 'number' ? value : null;

@@ -67,7 +67,7 @@ export const PATIENCE_S = 120;
  * change under way (10), the next look tells. Its sentences are broken into lines, so words are matched. A snap in devmode, as own builds
  * are, gets another revision in devmode alone. `ownCase`: a branch for what only this verb of snap says.
  */
-export function askSnapd(verb: 'refresh' | 'install', args: string, ownCase: string): string {
+export function snapCommand(verb: 'refresh' | 'install', args: string, ownCase: string): string {
   return `ask() {
   case ,$notes, in *,devmode,*) mode=--devmode ;; *) mode= ;; esac
   said=$(timeout -k 1 130 snap ${verb} --no-wait ${args} 2>&1)

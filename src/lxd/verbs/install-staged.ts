@@ -4,7 +4,7 @@
  * snapd would do it all again, with one more restart.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
-import { FIND_SESSION, snapState, askSnapd, PATIENCE_S } from '../texts/snapd.ts';
+import { FIND_SESSION, snapState, snapCommand, PATIENCE_S } from '../texts/snapd.ts';
 import { ANSWERS, COUNT_INSTANCES, UPGRADE } from '../texts/upgrade.ts';
 import { waitedMs } from '../timeouts.ts';
 import { waitText, type Body } from '../texts/build.ts';
@@ -22,7 +22,7 @@ export const installStaged: Verb<Call> = {
   look,
 };
 
-const ASK = askSnapd('install', '$mode "$staged_file"', "*' find signatures '*) refused reason=no-signature ;;");
+const ASK = snapCommand('install', '$mode "$staged_file"', "*' find signatures '*) refused reason=no-signature ;;");
 
 /** How many instances run is noted once, just before. A change that fails is asked for once more. */
 function text({ revision, waitS, settles }: Call): Body {

@@ -4,7 +4,7 @@
  * path of a host's shutdown; holds are neither set nor released here.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
-import { FIND_SESSION, snapState, PATIENCE_S, askSnapd } from '../texts/snapd.ts';
+import { FIND_SESSION, snapState, PATIENCE_S, snapCommand } from '../texts/snapd.ts';
 import { waitedMs } from '../timeouts.ts';
 import { waitText, type Body } from '../texts/build.ts';
 import type { Verb } from '../verb.ts';
@@ -21,7 +21,7 @@ export const refresh: Verb<Call> = {
   look,
 };
 
-const ASK = askSnapd(
+const ASK = snapCommand(
   'refresh',
   'lxd --revision="$wanted" $mode',
   "*'network error'*|*' dial tcp'*|*' contact '*' store'*|*'marked offline'*|*'too many requests'*) why=store ;;",

@@ -51,7 +51,7 @@ export function round(value: number): number {
 }
 
 /** About how wide a text is; the font of the picture is wide, so this is never much too small. */
-export function widthOf(text: string, size = 12): number {
+export function pixelsOf(text: string, size = 12): number {
   return text.length * size * 0.62;
 }
 

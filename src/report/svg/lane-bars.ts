@@ -3,7 +3,7 @@ import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { Lane, Segment } from '../../domain/timeline/lanes.ts';
 import { STATE_LABELS } from '../../words/report/phrases.ts';
-import { round, widthOf, type Frame } from './frame.ts';
+import { round, pixelsOf, type Frame } from './frame.ts';
 import { hasPattern, hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
 import { shortTime } from '../../words/cards/values.ts';
@@ -34,10 +34,10 @@ function bar(state: MemberState, left: number, right: number, { y, height }: Box
 
 function label(state: MemberState, left: number, width: number, { y, height }: Box): string {
   const word = STATE_LABELS[state];
-  const isWide = width > widthOf(word, 11) + 14;
+  const isWide = width > pixelsOf(word, 11) + 14;
   if (!isWide && width < 13) return '';
   const text = isWide ? word : STATE_LETTER[state];
-  const size = widthOf(text, 11) + (isWide ? 8 : 3);
+  const size = pixelsOf(text, 11) + (isWide ? 8 : 3);
   const at = isWide ? left + 4 : round(left + (width - size) / 2);
   // Words stay readable on a pattern: they stand on the plain colour.
   const ground = hasPattern(state)

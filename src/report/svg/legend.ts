@@ -3,7 +3,7 @@ import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 import type { Lane } from '../../domain/timeline/lanes.ts';
 import { STATE_LABELS } from '../../words/report/phrases.ts';
-import { RIGHT, round, WIDTH, widthOf } from './frame.ts';
+import { RIGHT, round, WIDTH, pixelsOf } from './frame.ts';
 import { signsOf } from './marks.ts';
 import { hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
@@ -34,7 +34,7 @@ export function legend({ lanes, entries, y }: LegendInput): Legend {
   ];
   let [x, line] = [20, y];
   const parts = items.map(({ words, sign }) => {
-    const width = 28 + widthOf(words, 11) + 18;
+    const width = 28 + pixelsOf(words, 11) + 18;
     if (x + width > WIDTH - RIGHT) [x, line] = [20, line + 24];
     const part = `${sign(x, line)}<text x="${round(x + 28)}" y="${line + 4}" class="lt-small lt-ink">${words}</text>`;
     x += width;

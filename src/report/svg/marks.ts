@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/base/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { groupOf, textOf } from '../../words/report/phrases.ts';
+import { groupOf, entryText } from '../../words/report/phrases.ts';
 import { drawn, type Place, type Shape } from './shapes.ts';
 import { isoTime } from '../../words/cards/values.ts';
 import { PICTURE } from '../../words/report/page.ts';
@@ -106,7 +106,7 @@ export function signsOf(kinds: ReadonlySet<string>): readonly { readonly shape: 
 }
 
 export function markOf({ entry }: OrderedEntry, place: Place): string {
-  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${textOf(entry)}`;
+  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${entryText(entry)}`;
   return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${drawn(shapeOf(entry.kind), place)}</g>`;
 }
 

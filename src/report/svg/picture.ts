@@ -6,9 +6,9 @@
 import { escapeXml } from '../escape-xml.ts';
 import { lanesOf, lengthOf, outagesOf, type Lane, type Outage } from '../../domain/timeline/lanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
-import { lengthWords, rangeWords, titleOf } from '../../words/report/phrases.ts';
+import { lengthWords, rangeWords, reportTitle } from '../../words/report/phrases.ts';
 import { ticksOf } from './axis.ts';
-import { cutTo, frameOf, picturedRange, RIGHT, round, shownRange, TOP, WIDTH, widthOf, type Frame } from './frame.ts';
+import { cutTo, frameOf, picturedRange, RIGHT, round, shownRange, TOP, WIDTH, pixelsOf, type Frame } from './frame.ts';
 import { gradientDefinitions, laneBars } from './lane-bars.ts';
 import { legend } from './legend.ts';
 import { bareMarks, markOf, rowOf, type Row } from './marks.ts';
@@ -56,14 +56,14 @@ export function reportSvg(subject: ReportSubject, theme: Theme = 'auto', detail:
   const more = `${earlierWords(subject, pictured)}${left > 0 ? PICTURE.notDrawn(left) : ''}`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
-    `<title id="lt-title">${escapeXml(titleOf(subject))}</title>`,
+    `<title id="lt-title">${escapeXml(reportTitle(subject))}</title>`,
     `<desc id="lt-desc">${escapeXml(PICTURE.description(rangeWords(subject), more))}</desc>`,
     `<style>${styleSheet(theme)}</style>`,
     `<defs>${gradientDefinitions(lanes)}</defs>`,
     `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
     above > 0
       ? ''
-      : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(cutTo(titleOf(subject), WIDTH - 60, 18))}</text>`,
+      : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(cutTo(reportTitle(subject), WIDTH - 60, 18))}</text>`,
     `<text x="20" y="50" class="lt-faint">${escapeXml(`${rangeWords(subject)} Times are UTC.${more}`)}</text>`,
     ...grid(frame, rows),
     ...rows.parts,
@@ -180,7 +180,7 @@ function span({ x }: Frame, from: number, to: number): Span {
 }
 
 function outageWords(took: string, { x, width }: Span, y: number): string {
-  const words = [PICTURE.noneServesFor(took), took].find((text) => widthOf(text, 11) + 8 < width);
+  const words = [PICTURE.noneServesFor(took), took].find((text) => pixelsOf(text, 11) + 8 < width);
   if (words === undefined) return '';
   return `<text x="${round(x + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${words}</text>`;
 }

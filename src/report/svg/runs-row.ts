@@ -2,8 +2,8 @@
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { ReportSubject } from '../../domain/timeline/subject.ts';
-import { runWords } from '../../words/report/phrases.ts';
-import { round, widthOf, WIDTH, type Frame } from './frame.ts';
+import { runSummaryWords } from '../../words/report/phrases.ts';
+import { round, pixelsOf, WIDTH, type Frame } from './frame.ts';
 import { shapeOf } from './marks.ts';
 
 interface RowBox {
@@ -24,15 +24,15 @@ export function runBars({ runs, range }: ReportSubject, { x, range: shown }: Fra
       const frameClass = isGood(run) ? 'lt-s-good' : 'lt-s-bad';
       const dash = isGood(run) ? '' : ' stroke-dasharray="4 3"';
       const words = `${run.id} ${run.state}`;
-      const inside = [words, run.id].find((text) => widthOf(text, 11) + 14 < width);
+      const inside = [words, run.id].find((text) => pixelsOf(text, 11) + 14 < width);
       const rest = outside(words, run, inside);
       const label = inside === undefined ? '' : wordsAt(inside, left + 7, row, 'lt-run-ink');
       const beside =
-        rest === '' || left + width + 12 + widthOf(rest, 11) > WIDTH
+        rest === '' || left + width + 12 + pixelsOf(rest, 11) > WIDTH
           ? ''
           : wordsAt(rest, round(left + width + 12), row, 'lt-ink');
       const rect = `x="${left}" y="${row.y + 4}" width="${width}" height="${row.height - 8}" rx="3"`;
-      return `<g><title>${escapeXml(`${run.id} ${run.strategy}: ${runWords(run)}`)}</title><rect ${rect} class="lt-run"/><rect ${rect} class="${frameClass}" stroke-width="1.4"${dash}/>${label}${beside}</g>`;
+      return `<g><title>${escapeXml(`${run.id} ${run.strategy}: ${runSummaryWords(run)}`)}</title><rect ${rect} class="lt-run"/><rect ${rect} class="${frameClass}" stroke-width="1.4"${dash}/>${label}${beside}</g>`;
     })
     .join('');
 }
@@ -58,7 +58,7 @@ export function milestoneLabels({ entries }: ReportSubject, { x }: Frame, y: num
   return groups
     .flatMap(({ first, last, words }, index) => {
       const text = words.join(', ');
-      const width = widthOf(text, 11);
+      const width = pixelsOf(text, 11);
       const isRight = last + 12 + width < Math.min(WIDTH, groups[index + 1]?.first ?? WIDTH);
       // The end of an incident is at the end of the picture: its words stand before it.
       const left = isRight ? last + 12 : first - 6 - width;

@@ -8,12 +8,12 @@ import type { Run, StepRecord, StepState } from '../../domain/run/run.ts';
 import { stageTitle } from '../plans/stages.ts';
 import { lowered, listAll } from '../grammar.ts';
 import { waitsWords } from './plan.ts';
-import { actOf, describeSoFar, shortVersion } from './values.ts';
+import { runNoun, describeSoFar, shortVersion } from './values.ts';
 import { stageAt, LEAST_FIRST, leastOf } from '../../domain/run/progress.ts';
 
 /** What is so, before any id. */
 export function headOf(run: Run): string {
-  const act = actOf(run);
+  const act = runNoun(run);
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':

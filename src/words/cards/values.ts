@@ -76,7 +76,7 @@ export function shortVersion(version: string): string {
 }
 
 /** What a run is to people: most mend a cluster, and one brings a newer LXD. */
-export function actOf({ strategy }: { readonly strategy: Strategy }): 'recovery' | 'upgrade' {
+export function runNoun({ strategy }: { readonly strategy: Strategy }): 'recovery' | 'upgrade' {
   return strategy === 'upgrade' ? 'upgrade' : 'recovery';
 }
 

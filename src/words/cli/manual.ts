@@ -77,7 +77,7 @@ export const OPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** `lockstep audit verify [--data DIR] [--expect HASH]` */
-export function usageOf(command: string): string {
+export function shellUsageOf(command: string): string {
   return `lockstep ${MANUAL.find(({ usage }) => usage.split(' ')[0] === command)?.usage ?? command}`;
 }
 

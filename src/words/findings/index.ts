@@ -15,7 +15,7 @@ import { SNAP_WORDS } from './snap.ts';
 import { STALE_WORDS } from './stale.ts';
 import { VERSION_WORDS } from './versions.ts';
 import type { FindingWords, WordsOf } from './types.ts';
-import { bare, type Phrase, plainText, phrase } from '../../domain/base/phrase.ts';
+import { bare, type Phrase, phraseText, phrase } from '../../domain/base/phrase.ts';
 import { commandWords } from '../../domain/finding/way.ts';
 
 const WORDS: WordsOf<Told['kind']> = {
@@ -65,5 +65,5 @@ export function wayOf({ way }: Pick<Finding, 'way'>, typed: (line: string) => Ph
 }
 
 export function nextOf(finding: Pick<Finding, 'way'>): string {
-  return plainText(wayOf(finding));
+  return phraseText(wayOf(finding));
 }

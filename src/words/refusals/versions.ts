@@ -3,7 +3,7 @@ import type { VersionRefusals } from '../../domain/says/refusals/versions.ts';
 import { byHandWords } from '../by-hand.ts';
 import { listAll, verb } from '../grammar.ts';
 import type { RefusalWords } from './types.ts';
-import { plainText } from '../../domain/base/phrase.ts';
+import { phraseText } from '../../domain/base/phrase.ts';
 
 export const VERSION_REFUSALS: RefusalWords<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>
@@ -24,7 +24,7 @@ export const VERSION_REFUSALS: RefusalWords<keyof VersionRefusals> = {
     `The row of ${listAll(members)} does not hold what the daemon there runs: green today, stuck at its next restart.`,
   'wait-for-others': ({ members, areOthersHigher }) =>
     `${listAll(members)} ${verb(members.length, 'waits', 'wait')} for the others: ${areOthersHigher ? 'they have a higher LXD' : 'an upgrade was begun and not finished'}.`,
-  'roll-forward': ({ byHand }) => `${plainText(byHandWords(byHand))}.`,
+  'roll-forward': ({ byHand }) => `${phraseText(byHandWords(byHand))}.`,
   'another-runs': ({ members }) =>
     `The daemon on ${listAll(members)} still runs another binary than the one installed.`,
   'database-newer': ({ schema, known }) =>

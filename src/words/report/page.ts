@@ -22,7 +22,7 @@ export const REPORT_PAGE = {
 } as const;
 
 /** `code` marks what one types, as the format does that. */
-export function chainWords({ head }: ReportSubject, code: (text: string) => string): string {
+export function chainHeadWords({ head }: ReportSubject, code: (text: string) => string): string {
   if (head === null) return 'The chain is empty.';
   const check = code(`lockstep audit verify --expect ${head.hash}`);
   return `The chain’s head when this was made: entry ${head.sequence}, ${code(head.hash)}. Check it with ${check}.`;

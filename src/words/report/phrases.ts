@@ -82,7 +82,7 @@ function isSameDay(one: number, other: number): boolean {
   return isoTime(one).slice(0, 10) === isoTime(other).slice(0, 10);
 }
 
-export function titleOf({ kind, name, incident, cluster }: ReportSubject): string {
+export function reportTitle({ kind, name, incident, cluster }: ReportSubject): string {
   switch (kind) {
     case 'incident':
       return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${visibleLine(incident.title)}`}`;
@@ -119,12 +119,19 @@ function momentBefore(at: number, later: number): string {
 }
 
 /** What an entry says, as one line that can be shown. Every format shows exactly this. */
-export function textOf({ text }: Pick<TimelineEntry, 'text'>): string {
+export function entryText({ text }: Pick<TimelineEntry, 'text'>): string {
   return visibleLine(text);
 }
 
 /** `done in 4 s, exit 0: backup of 12 MB`. */
-export function stepWords({ state, startedAt, endedAt, exitCode, note, attempts }: Run['steps'][number]): string {
+export function stepOutcomeWords({
+  state,
+  startedAt,
+  endedAt,
+  exitCode,
+  note,
+  attempts,
+}: Run['steps'][number]): string {
   const took = startedAt === null || endedAt === null ? '' : ` in ${describeDuration(endedAt - startedAt)}`;
   const exit = exitCode === null ? '' : `, exit ${exitCode}`;
   const tries = attempts > 1 ? `, sent ${attempts} times` : '';
@@ -132,7 +139,7 @@ export function stepWords({ state, startedAt, endedAt, exitCode, note, attempts 
 }
 
 /** `rolled-back, 4 min, requested by …, approved by …`. */
-export function runWords(run: Run): string {
+export function runSummaryWords(run: Run): string {
   const { state, startedAt, endedAt, requesterDescribedAs, approvals } = run;
   const took = startedAt === null || endedAt === null ? '' : ` after ${describeDuration(endedAt - startedAt)}`;
   const decided = approvals.map(

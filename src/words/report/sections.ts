@@ -8,7 +8,7 @@ import { visibleLine } from '../../domain/base/visible.ts';
 import { followUpWords, planWords } from '../plans/index.ts';
 import { lanesOf, lengthOf, outagesOf, outOf } from '../../domain/timeline/lanes.ts';
 import type { ReportSubject } from '../../domain/timeline/subject.ts';
-import { isOneDay, lengthWords, milestonesOf, rangeWords, runWords, textOf } from './phrases.ts';
+import { isOneDay, lengthWords, milestonesOf, rangeWords, runSummaryWords, entryText } from './phrases.ts';
 import { shortTime } from '../cards/values.ts';
 
 export type Pair = readonly [label: string, value: string];
@@ -29,7 +29,7 @@ export function summaryOf(subject: ReportSubject): readonly Pair[] {
   return [
     ...first,
     ['On record', rangeWords(subject)],
-    ...runs.map((run): Pair => [`Run ${run.id}`, `${run.strategy}: ${runWords(run)}`]),
+    ...runs.map((run): Pair => [`Run ${run.id}`, `${run.strategy}: ${runSummaryWords(run)}`]),
   ];
 }
 
@@ -81,7 +81,7 @@ export function detectionOf({ entries, incident }: ReportSubject): readonly stri
       : ` (the incident was opened ${describeDuration(incident.opened.at - entry.happenedAt)} later)`;
   return [
     ...opened,
-    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${textOf(entry)}${late}`,
+    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${entryText(entry)}${late}`,
   ];
 }
 

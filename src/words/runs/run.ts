@@ -15,10 +15,10 @@ import { stepWords } from './step.ts';
 import { shortTime } from '../cards/values.ts';
 import { listOf } from '../grammar.ts';
 import { commandWords } from '../../domain/finding/way.ts';
-import { type Phrase, lxd, bare, joined, plainText, phrase } from '../../domain/base/phrase.ts';
+import { type Phrase, lxd, bare, joined, phraseText, phrase } from '../../domain/base/phrase.ts';
 
 export function runWords(says: readonly RunSays[]): string {
-  return says.map((one) => plainText(isWay(one) ? phrase`Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
+  return says.map((one) => phraseText(isWay(one) ? phrase`Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
 }
 
 /** Why the run stands where it does, with what to do next. */

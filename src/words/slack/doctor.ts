@@ -1,6 +1,6 @@
 /** What the doctor finds wrong with the Slack app, each with what to click. */
 
-export function clockWords(aheadMs: number, isHeard: boolean): string {
+export function slackClockWords(aheadMs: number, isHeard: boolean): string {
   const far = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
   const lost = isHeard ? '' : ', so that Slack’s commands are refused as too old';
   return `This host’s clock is ${far} Slack’s${lost}: turn on time synchronisation (timedatectl set-ntp true).`;
