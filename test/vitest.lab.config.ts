@@ -6,7 +6,7 @@ export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
     include: ['test/lab/**/*.lab.test.ts'],
-    globalSetup: ['test/lab/support/build.ts'],
+    globalSetup: ['test/support/build.ts'],
     maxWorkers: 2,
     // For what hangs. The slowest takes 200 s, most of it waiting for a member to count as dead.
     testTimeout: 600_000,

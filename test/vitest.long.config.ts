@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { onTheBuild } from './support/on-the-build.ts';
 
 /** Found and not listed, so that what leaves the short suite can't be forgotten here. */
 const WITH_LONG_PARTS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
@@ -15,8 +16,10 @@ const WITH_LONG_PARTS = readdirSync(new URL('.', import.meta.url), { recursive: 
  */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
+  plugins: [onTheBuild()],
   test: {
     include: ['test/**/*.long.test.ts', ...WITH_LONG_PARTS],
+    globalSetup: ['test/support/build.ts'],
     setupFiles: ['test/support/seed.ts'],
     env: { SUITE: 'long' },
     // Each file has one cluster at a time, which keeps a core busy.

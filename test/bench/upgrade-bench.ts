@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import { fetchPair, type Lab, startLab } from '../lab/lab.ts';
 import type { Revision } from '../lab/machines.ts';
 import { allServing, changesDone, waiting } from '../lab/state.ts';
-import { setup } from '../lab/support/build.ts';
+import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
 import { describeEnd, lastOf, runUntilPlanned } from '../lab/support/console.ts';
 import { describeRatio, describeSeries, type Series } from './stats.ts';
@@ -34,7 +34,7 @@ const WAYS: Readonly<Record<string, Way>> = {
 
 /** Resolves with whether nobody served for hardly longer than with all at once. */
 export async function benchUpgrade(rounds: number): Promise<boolean> {
-  await setup();
+  ensureBuilt();
   await fetchPair();
   const lab = await startLab();
   const figures = new Map<string, Silence[]>();

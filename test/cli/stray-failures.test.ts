@@ -1,11 +1,7 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { isConnectionFailure } from '../../src/cli/stray-failures.ts';
-
-const LOADER = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 
 /** A process guarded as the service is; `work` runs in it, and it prints "went on" 300 ms later if it still lives. */
 async function guarded(
@@ -15,15 +11,15 @@ async function guarded(
   const program = `
     import { createServer } from 'node:net';
     import { WebSocket } from 'ws';
-    import { createLog } from './src/adapters/system/log.ts';
-    import { surviveStrayFailures } from './src/cli/stray-failures.ts';
+    import { createLog } from './dist/src/adapters/system/log.js';
+    import { surviveStrayFailures } from './dist/src/cli/stray-failures.js';
     const log = createLog({ level: 'info' });
     log.registerSecret('xoxb-secret-of-a-workspace');
     surviveStrayFailures(log, ${isTaken});
     ${work}
     setTimeout(() => { console.log('went on'); process.exit(0); }, 300);
   `;
-  const child = spawn(process.execPath, ['--import', LOADER, '--input-type=module', '--eval', program], {
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const code = new Promise<number | null>((resolve) => child.on('close', resolve));

@@ -7,7 +7,7 @@ import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureRehearsal, stopRehearsal } from '../../src/rehearsal/ensure.ts';
-import { ensureBuilt, launch, linesOf } from '../e2e/cli.ts';
+import { launch, linesOf } from '../e2e/cli.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { PAGES, ROOT } from './pages.ts';
 
@@ -29,7 +29,6 @@ describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
   const config = join(scratch.path, 'clusters.yaml');
 
   beforeAll(async () => {
-    await ensureBuilt();
     const command = [process.execPath, CLI];
     const rehearsal = await ensureRehearsal({
       dir: join(scratch.path, 'rehearsal'),

@@ -1,14 +1,12 @@
 /** A recovery at a terminal beside the service, while the chat in which it was asked for is gone. */
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { readVersion } from '../../src/cli/version.ts';
 import { runRehearsal } from '../../src/rehearsal/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt } from './cli.ts';
 import { closeAll, clustersFor, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 import { openWindow } from './support/window.ts';
 
 const cleanup: Cleanup = [];
-beforeAll(ensureBuilt);
 afterEach(() => closeAll(cleanup));
 
 describe.skipIf(process.platform !== 'linux')('a terminal beside the service', () => {

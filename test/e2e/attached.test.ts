@@ -7,7 +7,7 @@ import { readVersion } from '../../src/cli/version.ts';
 import { runRehearsal } from '../../src/rehearsal/run.ts';
 import { only } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, kindsOf, launch, linesOf, run } from './cli.ts';
+import { kindsOf, launch, linesOf, run } from './cli.ts';
 import {
   closeAll,
   clustersFor,
@@ -30,7 +30,6 @@ const as = (person: string, ...more: readonly string[]): readonly string[] => [
 
 describe.skipIf(process.platform !== 'linux')('a console beside the service', () => {
   beforeAll(async () => {
-    await ensureBuilt();
     const folder = makeTemporaryDirectory();
     const rehearsal = await runRehearsal({ scenario: 'stopped-all', dir: folder.path, idleMs: 0 });
     cleanup.push(async () => {

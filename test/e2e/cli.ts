@@ -1,47 +1,9 @@
 /** The built command line as a child process: what a person or another program gets. */
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, rmdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { spawn, type ChildProcess } from 'node:child_process';
 import type { Data } from '../../src/domain/data.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import type { Line } from '../app/world.ts';
-
-export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-export const CLI = join(ROOT, 'dist/src/cli.js');
-const LOCK = join(ROOT, 'node_modules/.lockstep-building');
-
-/** Builds when a source is newer than the build. One builder at a time, whatever test files run side by side. */
-export async function ensureBuilt(): Promise<void> {
-  for (let waited = 0; waited < 600; waited += 1) {
-    try {
-      mkdirSync(LOCK);
-      break;
-    } catch {
-      await sleep(100);
-    }
-  }
-  try {
-    if (isFresh()) return;
-    spawnSync(process.execPath, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', 'tsconfig.build.json'], {
-      cwd: ROOT,
-    });
-    if (!existsSync(CLI)) throw new Error('the build made no command line');
-  } finally {
-    rmdirSync(LOCK);
-  }
-}
-
-function isFresh(): boolean {
-  if (!existsSync(CLI)) return false;
-  const built = statSync(CLI).mtimeMs;
-  return ['src', 'commands'].every((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).every(
-      (name) => statSync(join(ROOT, folder, name)).mtimeMs <= built,
-    ),
-  );
-}
+import { ROOT, CLI } from '../support/build.ts';
 
 export interface Ended {
   readonly code: number | null;

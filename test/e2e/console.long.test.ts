@@ -1,13 +1,11 @@
 /** The built console against a rehearsal cluster, to the end: a kill in between, aborts, the guided tour. */
-import { beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopRehearsal } from '../../src/rehearsal/ensure.ts';
 import { only, dataOf } from '../app/world.ts';
-import { ensureBuilt, launch, linesOf, run } from './cli.ts';
+import { launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
-
-beforeAll(ensureBuilt);
 
 describe.skipIf(process.platform !== 'linux')('the console with a rehearsal cluster', () => {
   scene(

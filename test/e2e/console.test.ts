@@ -1,17 +1,14 @@
 /** The built console, as people and programs use it: pipes, JSON lines, exit codes. What takes a cluster apart is in console.long.test.ts. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { join } from 'node:path';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
-import type { Rehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import { only, dataOf } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, kindsOf, launch, linesOf, run } from './cli.ts';
+import { kindsOf, launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
 import { longDescribe, longTest } from '../support/long.ts';
 
 const linux = process.platform === 'linux';
-
-beforeAll(ensureBuilt);
 
 const ORDER = ['approved', 'running', 'succeeded'];
 

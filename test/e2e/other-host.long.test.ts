@@ -2,16 +2,15 @@
 import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { runRehearsal } from '../../src/rehearsal/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, kindsOf, launch, linesOf, run } from './cli.ts';
+import { kindsOf, launch, linesOf, run } from './cli.ts';
 import { closeAll, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 
 const SERVICE = fileURLToPath(new URL('support/service-process.ts', import.meta.url));
 const cleanup: Cleanup = [];
-beforeAll(ensureBuilt);
 afterEach(() => closeAll(cleanup));
 
 /** To the process that loads it, its host has that name. */

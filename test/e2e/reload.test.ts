@@ -2,9 +2,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, launch, run } from './cli.ts';
+import { launch, run } from './cli.ts';
+import { bundled } from '../support/bundled.ts';
 
 const SERVICE = fileURLToPath(new URL('../support/reloading-process.ts', import.meta.url));
 const yaml = (name: string, key = 'key'): string => `clusters:
@@ -17,7 +18,6 @@ let home = '';
 const place = (name: string): string => join(home, name);
 const reload = () => run(['reload', '--data', place('data')]);
 
-beforeAll(ensureBuilt);
 beforeEach(() => {
   const folder = makeTemporaryDirectory();
   onTestFinished(() => folder.remove());
@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 
 async function startService(...more: readonly string[]) {
-  const program = ['--import', 'tsx', SERVICE];
+  const program = [bundled(SERVICE)];
   const service = launch([place('data'), place('clusters.yaml'), ...more], null, program);
   onTestFinished(() => void service.child.kill('SIGKILL'));
   await service.printed(/^ready$/m);

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, launch, type Running } from './cli.ts';
+import { launch, type Running } from './cli.ts';
 import { longTest } from '../support/long.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/src/cli.js', import.meta.url));
@@ -19,7 +19,6 @@ const home = makeTemporaryDirectory();
 let holder: ReturnType<typeof openStore>;
 
 beforeAll(async () => {
-  await ensureBuilt();
   writeFileSync(join(home.path, 'clusters.yaml'), CLUSTERS);
   writeFileSync(join(home.path, 'known_hosts'), '');
   writeFileSync(

@@ -1,10 +1,7 @@
 /** A recovery at the built console in a real terminal: what stands on the screen while it runs, somebody types and the window changes. */
-import { beforeAll, describe, expect } from 'vitest';
-import { ensureBuilt } from './cli.ts';
+import { describe, expect } from 'vitest';
 import { scene } from './support/scene.ts';
 import { openWindow } from './support/window.ts';
-
-beforeAll(ensureBuilt);
 
 /** The button of a run that goes on. */
 const UNDER_WAY = /after this step/;

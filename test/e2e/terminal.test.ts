@@ -1,10 +1,7 @@
 /** The built console in a real terminal that can do next to nothing. */
-import { beforeAll, describe, expect } from 'vitest';
-import { ensureBuilt } from './cli.ts';
+import { describe, expect } from 'vitest';
 import { scene } from './support/scene.ts';
 import { openWindow } from './support/window.ts';
-
-beforeAll(ensureBuilt);
 
 describe.skipIf(process.platform !== 'linux')('a terminal that can’t move its cursor', () => {
   scene('gets no control sequences, and a prompt below each answer', async ({ home }) => {

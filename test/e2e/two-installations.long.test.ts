@@ -1,17 +1,15 @@
 /** Two Locksteps with data directories of their own and one rehearsal cluster: one repairs, the other is told who and until when. */
-import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopRehearsal } from '../../src/rehearsal/ensure.ts';
 import { only } from '../app/world.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { ensureBuilt, launch, linesOf, run, type Ended } from './cli.ts';
+import { launch, linesOf, run, type Ended } from './cli.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
 let home: TemporaryDirectory;
-
-beforeAll(ensureBuilt);
 
 beforeEach(() => {
   home = makeTemporaryDirectory();

@@ -2,12 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { dataOf, only } from '../app/world.ts';
-import { ensureBuilt, launch, linesOf, run } from './cli.ts';
+import { launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
-
-beforeAll(ensureBuilt);
 
 const DUE = ['--scenario', 'upgrade-due'] as const;
 

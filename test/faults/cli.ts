@@ -5,7 +5,7 @@
  * recoveries in a row while every core is busy. Needs root.
  */
 import { parseArgs } from 'node:util';
-import { setup } from '../lab/support/build.ts';
+import { ensureBuilt } from '../support/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
 import { LIVES } from '../matrix/lives.ts';
 import { runBusy } from './busy.ts';
@@ -37,7 +37,7 @@ async function main(args: readonly string[]): Promise<number> {
     return 2;
   }
   if (values.busy !== undefined) {
-    await setup();
+    ensureBuilt();
     return (await runBusy(Number(values.busy))) ? 0 : 1;
   }
   const cases = values.lives === true ? OF_THE_INSTALLATION : [...OF_THE_RUN, ...OF_THE_INSTALLATION];
@@ -48,7 +48,7 @@ async function main(args: readonly string[]): Promise<number> {
     );
     return 2;
   }
-  await setup();
+  ensureBuilt();
   const reports: FaultReport[] = [];
   const worlds: World[] = [];
   const closeAll = (): Promise<unknown> => Promise.all(worlds.splice(0).map((world) => world.close()));

@@ -11,7 +11,7 @@ import { TEXT_FORMATS } from '../../src/report/formats.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import { READERS } from '../report/readers.ts';
 import { type Lab, startLab } from './lab.ts';
-import { CLI } from './support/build.ts';
+import { CLI } from '../support/build.ts';
 import { newDirectory, removeDirectories, writeConfig } from './support/cluster.ts';
 import type { Data, DataOf } from './support/console.ts';
 

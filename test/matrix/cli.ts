@@ -90,7 +90,7 @@ function wholeNumber(text: string | undefined, otherwise: number): number {
 
 async function main({ selection, only, jobs, lab, lives, again }: Options): Promise<boolean> {
   if (lives) return playLives(only, jobs);
-  await buildPrograms();
+  buildPrograms();
   const cases = listCases(selection).filter(({ number }) => only === null || only.includes(number));
   const where = lab ? 'on real daemons' : `on rehearsal clusters, ${String(jobs)} at a time`;
   console.log(`matrix: seed ${String(selection.seed)}, ${String(cases.length)} runs ${where}`);

@@ -2,7 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stopRehearsal } from '../../src/rehearsal/ensure.ts';
-import { ensureBuilt, run } from '../e2e/cli.ts';
+import { ensureBuilt } from '../support/build.ts';
+import { run } from '../e2e/cli.ts';
 import type { MatrixCase } from './cases.ts';
 import { LIVES, type Life } from './lives.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -45,7 +46,7 @@ async function playOne(one: MatrixCase, host: Host): Promise<CaseReport> {
 
 /** Each on a cluster of its own; `only` has their numbers, from 1. */
 export async function playLives(only: readonly number[] | null, jobs: number): Promise<boolean> {
-  await ensureBuilt();
+  ensureBuilt();
   const chosen = LIVES.filter((_life, index) => only === null || only.includes(index + 1));
   const left = [...chosen];
   let bad = 0;

@@ -1,11 +1,8 @@
 /** The rehearsal as a host: what comes in over SSH runs under the real `sh`, and nothing of this machine is touched. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import ssh2 from 'ssh2';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
@@ -14,10 +11,11 @@ import { loadConfig } from '../../src/config/load.ts';
 import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import { ensureRehearsal, stopRehearsal } from '../../src/rehearsal/ensure.ts';
 import { findUnprefixedPath } from '../../src/rehearsal/host/run-text.ts';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
-import type { Rehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { SILENT } from '../support/silent-log.ts';
+import { CLI } from '../support/build.ts';
+import ssh2 from 'ssh2';
 
 const COMMON = '"$LOCKSTEP_ROOT/var/snap/lxd/common"';
 
@@ -236,9 +234,7 @@ describe('life', () => {
 
   test('a child of its own is found again, and ended when told, with all that it started', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lockstep-child-'));
-    const loader = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
-    const cli = fileURLToPath(new URL('../../src/cli.ts', import.meta.url));
-    const command = [process.execPath, '--import', loader, cli];
+    const command = [process.execPath, CLI];
 
     const started = await ensureRehearsal({ dir: folder, scenario: 'healthy', command });
     const found = await ensureRehearsal({ dir: folder, scenario: null, command });

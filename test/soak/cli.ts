@@ -5,7 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
-import { ensureBuilt, run } from '../e2e/cli.ts';
+import { ensureBuilt } from '../support/build.ts';
+import { run } from '../e2e/cli.ts';
 import { drawFrom, type Draw } from '../matrix/cases.ts';
 import { SITUATIONS } from '../matrix/situations.ts';
 import { archivedEntries, entriesNow } from './entries.ts';
@@ -172,7 +173,7 @@ function grown(name: string, unit: string, { sizes }: Told, of: (size: Size) => 
 }
 
 async function soak(minutes: number, seed: number): Promise<boolean> {
-  await ensureBuilt();
+  ensureBuilt();
   console.log(`soak: ${minutes} minutes, seed ${seed}`);
   const cleanup: Cleanup = [];
   const counts = { passed: 0, failed: 0 };

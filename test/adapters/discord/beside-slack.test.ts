@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { startDiscordServer } from '../../support/discord/server.ts';
+import { bundled } from '../../support/bundled.ts';
 
 const SENDER = fileURLToPath(new URL('../../support/discord/send-beside-slack.ts', import.meta.url));
 const CHANNEL = '860000000000000001';
@@ -11,7 +12,7 @@ test('files arrive in a process that has loaded the library of Slack before that
   const server = await startDiscordServer();
   server.addChannel(CHANNEL, 'ops');
   try {
-    await promisify(execFile)(process.execPath, ['--import', 'tsx', SENDER, server.apiUrl, server.token, CHANNEL]);
+    await promisify(execFile)(process.execPath, [bundled(SENDER), server.apiUrl, server.token, CHANNEL]);
   } finally {
     await server.close();
   }

@@ -102,12 +102,12 @@ describe('log', () => {
   });
 
   test('lines go to standard error, and a closed one does not end the process', () => {
-    const path = fileURLToPath(new URL('../../../src/adapters/system/log.ts', import.meta.url));
+    const path = fileURLToPath(new URL('../../../dist/src/adapters/system/log.js', import.meta.url));
     const script = `import { createLog } from ${JSON.stringify(path)};
       const log = createLog({ level: 'info' });
       for (let n = 0; n < 50; n += 1) log.info('line', { n });
       process.stdout.write('alive');`;
-    const argv = ['--import', 'tsx', '--input-type=module', '-e', script];
+    const argv = ['--input-type=module', '-e', script];
     const open = spawnSync(process.execPath, argv, { encoding: 'utf8' });
     expect(open.stdout).toBe('alive');
     expect(open.stderr.trim().split('\n')).toHaveLength(50);

@@ -19,7 +19,7 @@ interface Difference {
 const DIFFERENCES: readonly Difference[] = [
   {
     what: 'the summary line above the card',
-    why: 'Discord shows it as the message, Slack in the notification alone, the console not at all',
+    why: 'Discord shows it as the message and does not repeat it below, Slack in the notification alone, the console not at all',
   },
   {
     what: 'how many lines of a folded text stand there',
@@ -214,7 +214,11 @@ function words(text: string): readonly string[] {
 export function lostWords(side: string, recorded: Recorded, read: string): readonly string[] {
   const there = new Set(words(read));
   if (side.startsWith('slack') && there.has('@lockstep')) there.add('/lxd');
-  return words(plainOf(recorded)).filter((word) => !there.has(word));
+  const { summary, blocks } = finalOf(recorded).message;
+  const isInSummary = side === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(`${blocks[0].text}: `);
+  // Its last word has a colon there.
+  const plain = isInSummary ? plainOf(recorded).replace('\n', ': ') : plainOf(recorded);
+  return words(plain).filter((word) => !there.has(word));
 }
 
 export function strangeWords(side: string, recorded: Recorded, read: string): readonly string[] {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Emulator } from '../../adapters/console/support/emulator.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { CLI, ROOT } from '../cli.ts';
+import { CLI, ROOT } from '../../support/build.ts';
 
 /** For what never comes: a recovery takes half a minute on an idle machine. */
 const PATIENCE_MS = 240_000;

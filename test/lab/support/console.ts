@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { z } from 'zod';
 import { type DATA_SCHEMA, LINE_SCHEMA } from '../../contract/data-schema.ts';
-import { CLI } from './build.ts';
+import { CLI } from '../../support/build.ts';
 
 export type Line = z.infer<typeof LINE_SCHEMA>;
 export type Data = z.infer<typeof DATA_SCHEMA>;

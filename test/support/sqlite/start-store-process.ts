@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { bundled } from '../bundled.ts';
 
 export interface StoreEvent {
   readonly kind: string;
@@ -37,7 +38,7 @@ export interface StartOptions {
 
 export function startStoreProcess(options: StartOptions): StoreProcess {
   const user = options.unprivileged === true ? ['ordinary-user'] : [];
-  const argv = ['--import', 'tsx', SCRIPT, options.word, options.dataDir, String(options.lockWaitMs ?? 0), ...user];
+  const argv = [bundled(SCRIPT), options.word, options.dataDir, String(options.lockWaitMs ?? 0), ...user];
   return watch(spawn(process.execPath, argv, { cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'] }));
 }
 
