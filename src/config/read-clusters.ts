@@ -17,6 +17,7 @@ import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
 import { parseCalled, parseDiscordChannel, parseSlackChannel } from './values.ts';
 import { readYaml, report, type Reading } from './yaml-document.ts';
 import { type Field, readAnyFields, readBoolean, readFields, readText } from './yaml-fields.ts';
+import { CHATS } from '../domain/policy/person.ts';
 
 export interface ReadClusters {
   /** Only what could be read whole; complete when no problem is an error. */
@@ -41,8 +42,8 @@ const SHAPE = {
 };
 const CHANNELS = {
   required: [],
-  optional: ['slack', 'discord'],
-  filled: ['slack', 'discord'],
+  optional: CHATS,
+  filled: CHATS,
 };
 
 export function readClusters(source: ClustersFile, machine: Omit<Surroundings, 'base'>): ReadClusters {

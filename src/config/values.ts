@@ -4,6 +4,7 @@ import { parseDuration } from '../domain/base/duration.ts';
 import { err, ok, type Result } from '../domain/base/result.ts';
 import type { Advice } from '../words/advice.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
+import { isInChat } from '../domain/policy/person.ts';
 
 export interface DurationBounds {
   /** As a person writes them: `1s`, `5m`. */
@@ -78,7 +79,7 @@ export function parsePrincipal(text: string): Result<string, Advice> {
 /** Who can be called in a chat: no console name, and not everybody. */
 export function parseCalled(text: string): Result<string, Advice> {
   const parsed = parsePrincipal(text);
-  if (parsed.ok && /^(?:slack|discord):/.test(parsed.value)) return parsed;
+  if (parsed.ok && isInChat(parsed.value)) return parsed;
   return err(VALUE_FAULTS.called(text));
 }
 

@@ -6,8 +6,7 @@
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Call } from './call.ts';
-
-const PLATFORMS = ['slack', 'discord'] as const;
+import { CHATS } from '../../domain/policy/person.ts';
 
 /** That of the platform on which it was asked for comes first. A cluster without a channel there is shown where one asked. */
 export function placesOf(
@@ -20,6 +19,6 @@ export function placesOf(
     const channel = channelOn(platform);
     return channel === null || !deps.chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   };
-  const others = PLATFORMS.filter((platform) => platform !== address.platform).flatMap(home);
+  const others = CHATS.filter((platform) => platform !== address.platform).flatMap(home);
   return [home(address.platform)[0] ?? address, ...others];
 }

@@ -1,10 +1,11 @@
 /** Parts of the schemas of what the app keeps as JSON in the store. */
 import { z } from 'zod';
 import type { MemberName } from '../../domain/base/ids.ts';
+import { PLATFORMS } from '../../domain/policy/person.ts';
 
 /** It was checked when the configuration was read, by the rules of that version. */
 export const MEMBER = z.custom<MemberName>((name) => typeof name === 'string');
-export const PLATFORM = z.enum(['console', 'slack', 'discord']);
+export const PLATFORM = z.enum(PLATFORMS);
 
 /** An item that can't be read is left out, and the others are kept. */
 export function readableItems<Item>(item: z.ZodType<Item>): z.ZodType<readonly Item[]> {

@@ -3,6 +3,7 @@ import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { identityOf } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { PlanView } from '../../chat/views/plan.ts';
+import { isInChat } from '../../domain/policy/person.ts';
 
 /** Beyond that a list names half of the company, and a group is what is wanted. */
 const MOST_CALLED = 10;
@@ -19,6 +20,6 @@ export function calledToApprove(
 ): readonly string[] {
   if (cluster === undefined) return [];
   const asker = identityOf(cluster, run.requestedBy);
-  const named = approvers.filter((one) => /^(?:slack|discord):/.test(one) && identityOf(cluster, one) !== asker);
+  const named = approvers.filter((one) => isInChat(one) && identityOf(cluster, one) !== asker);
   return named.slice(0, MOST_CALLED);
 }

@@ -24,6 +24,7 @@ import { momentOf } from '../look/findings-memory.ts';
 import { announceEntry } from '../call/milestones.ts';
 import type { WatchDeps } from './deps.ts';
 import { commandWords } from '../../domain/finding/way.ts';
+import { CHATS } from '../../domain/policy/person.ts';
 
 const ACTOR = 'lockstep';
 const LONGEST_TITLE = 200;
@@ -53,7 +54,7 @@ export async function speak(deps: WatchDeps, cluster: ClusterConfig, word: Word)
 
 /** Where the watch speaks: the cluster's channels; the console when it is the only chat. */
 function placesOf({ chats }: Pick<WatchDeps, 'chats'>, { channels }: ClusterConfig): readonly Address[] {
-  const places = (['slack', 'discord'] as const).flatMap((platform): Address[] => {
+  const places = CHATS.flatMap((platform): Address[] => {
     const channel = channels[platform];
     return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   });

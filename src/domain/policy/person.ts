@@ -1,5 +1,9 @@
 /** Who acts. A principal is `platform:id`; groups are what the platform says of that person at this moment. */
-export type Platform = 'console' | 'slack' | 'discord';
+
+/** The platforms that have channels, and people who can be called. */
+export const CHATS = ['slack', 'discord'] as const;
+export const PLATFORMS = ['console', ...CHATS] as const;
+export type Platform = (typeof PLATFORMS)[number];
 
 export interface Person {
   readonly platform: Platform;
@@ -22,4 +26,8 @@ export function principalOf(person: Person): string {
 export function describePerson(person: Person): string {
   if (person.platform !== 'console') return person.displayName;
   return `console:${person.id} (OS user ${person.osUser ?? 'unknown'})`;
+}
+
+export function isInChat(principal: string): boolean {
+  return CHATS.some((chat) => principal.startsWith(`${chat}:`));
 }
