@@ -2,33 +2,27 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { onTheBuild } from './support/on-the-build.ts';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Files that start rehearsal clusters. They come first, since a long one at the end would keep a single core busy. */
-const CLUSTERS = [
-  'test/e2e/**/*.test.ts',
-  'test/rehearsal/{contract-looks,host}.test.ts',
-  'test/docs/commands.test.ts',
-];
-const ELSEWHERE = ['test/lab/**', 'test/**/*.{long,root}.test.ts', 'node_modules/**', 'dist/**'];
+const CLUSTERS = /\/test\/(?:e2e\/|rehearsal\/(?:contract-looks|host)\.|docs\/commands\.)/;
+
+class ClustersFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files);
+    return sorted.toSorted((one, other) => Number(CLUSTERS.test(other.moduleId)) - Number(CLUSTERS.test(one.moduleId)));
+  }
+}
 
 /** The suite that runs anywhere, without root: everything but what waits for minutes and the scenarios on real LXD daemons. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   plugins: [onTheBuild()],
   test: {
-    projects: [
-      { extends: true, test: { name: 'clusters', include: CLUSTERS, exclude: ELSEWHERE } },
-      {
-        extends: true,
-        test: {
-          name: 'rest',
-          include: ['test/**/*.test.ts'],
-          exclude: [...CLUSTERS, ...ELSEWHERE],
-          globalSetup: ['test/support/not-run.ts'],
-        },
-      },
-    ],
-    globalSetup: ['test/support/build.ts'],
+    include: ['test/**/*.test.ts'],
+    exclude: ['test/lab/**', 'test/**/*.{long,root}.test.ts'],
+    sequence: { sequencer: ClustersFirst },
+    globalSetup: ['test/support/build.ts', 'test/support/not-run.ts'],
     setupFiles: ['test/support/seed.ts'],
     // Modules are loaded once per worker and not once per file, which would cost more than the tests: no file may leave anything
     // behind for the next.

@@ -6,6 +6,7 @@ import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
 import type { MemberFacts } from '../../src/domain/facts/observation.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
+import { longTest } from '../support/long.ts';
 
 const roots: MemberRoot[] = [];
 
@@ -115,14 +116,14 @@ exit 0
     );
   }
 
-  test('is looked at again until it is there', () => {
+  longTest('is looked at again until it is there', () => {
     const root = crashing();
     writtenAt(root, 2);
     expect(look(root).nodes).toMatchObject({ source: 'disk', rows: [{ id: 1, apiExtensions: 402 }] });
     expect(root.read('sleeps').trim().split('\n')).toHaveLength(2);
   });
 
-  test('for a second at most: then the rows are unknown', () => {
+  longTest('for a second at most: then the rows are unknown', () => {
     const root = crashing();
     writtenAt(root, 99);
     expect(look(root).nodes).toBeNull();

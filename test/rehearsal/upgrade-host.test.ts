@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
-import type { Rehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import { stageText, stagingProgressText } from '../../src/lxd/staging.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
@@ -43,7 +42,7 @@ async function run(name: string, text: string): Promise<string> {
     : JSON.stringify(outcome);
 }
 
-test('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', async () => {
+longTest('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', async () => {
   const [first, second] = await Promise.all(['m1', 'm2'].map((name) => run(name, stageText({ revision: NEXT }))));
   expect(first).toMatch(new RegExp(`revision=${NEXT} version=5\\.21\\.5-8f1d0c2 sha256=[0-9a-f]{64} bytes=32000000`));
   expect(second).toBe(first);

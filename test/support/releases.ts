@@ -27,6 +27,7 @@ const LINES: readonly Line[] = [
   ['6.6', '6', 448, 78, true],
 ];
 
+const SHARED = Array.from({ length: 300 }, (_, index) => `ext_${index + 1}`);
 const LTS = new Set(['5.0', '5.21']);
 
 function releaseOfLine([version, series, extensions, schema, hasFix]: Line): Release {
@@ -36,7 +37,7 @@ function releaseOfLine([version, series, extensions, schema, hasFix]: Line): Rel
 
 /** Names shared by all lineages up to 300, then the series' own: `ext_300`, `5.21_301`. */
 export function extensionNamesOf(series: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => (index < 300 ? `ext_${index + 1}` : `${series}_${index + 1}`));
+  return Array.from({ length: count }, (_, index) => SHARED[index] ?? `${series}_${index + 1}`);
 }
 
 export const RELEASES: ReleaseTable = {

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { appendKnownHosts } from '../../../src/adapters/ssh/append-known-hosts.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
-import { generateTestKey } from '../../support/ssh/keys.ts';
+import { generateTestKey, anyRsaKey } from '../../support/ssh/keys.ts';
 
 const harness = useSshHarness();
 const ed = generateTestKey();
 const other = generateTestKey();
-const rsa = generateTestKey('rsa');
+const rsa = anyRsaKey();
 const m1 = { host: 'm1', port: 22, key: ed.publicBlob };
 
 function fileWith(text: string): string {

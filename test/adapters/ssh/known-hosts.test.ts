@@ -3,7 +3,6 @@ import { createHmac } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
   entriesFor,
@@ -12,13 +11,14 @@ import {
   malformedFor,
   parseKnownHosts,
 } from '../../../src/adapters/ssh/known-hosts.ts';
-import { generateTestKey } from '../../support/ssh/keys.ts';
+import { generateTestKey, anyRsaKey } from '../../support/ssh/keys.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
 import { tries } from '../../support/long.ts';
+import * as fc from 'fast-check';
 
 const ed = generateTestKey();
 const ed2 = generateTestKey();
-const rsa = generateTestKey('rsa');
+const rsa = anyRsaKey();
 
 function judge(text: string, host: string, port = 22, key = ed) {
   return judgeHostKey(entriesFor(parseKnownHosts(Buffer.from(text)), host, port), key.publicBlob);

@@ -6,7 +6,7 @@ import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
 import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
 import { requireClusterName } from '../../../src/domain/base/ids.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
-import { generateTestKey } from '../../support/ssh/keys.ts';
+import { generateTestKey, anyRsaKey } from '../../support/ssh/keys.ts';
 import type { SshTestServer } from '../../support/ssh/ssh-server.ts';
 import { realTimers } from '../../support/ssh/system.ts';
 
@@ -48,7 +48,7 @@ function readKnownHosts(): string {
 
 describe('scanning host keys', () => {
   test('gives every key of the host with its fingerprint, and does not log in', async () => {
-    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), generateTestKey('rsa')];
+    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
     const server = await harness.serve({ hostKeys });
     const result = await scan({
       label: 'm1',
@@ -82,7 +82,7 @@ describe('scanning host keys', () => {
   });
 
   test('makes one connection for each key that the host has, one after the other, and none after a known one', async () => {
-    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), generateTestKey('rsa')];
+    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
     const server = await harness.serve({ hostKeys });
     const target = { label: 'm1', host: server.host, port: server.port, ssh: harness.world().target(server).ssh };
     const scanner = createHostKeyScanner({ timers: realTimers });

@@ -11,11 +11,11 @@ import { NOW } from '../../support/observation.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { play, sequences, SETTING } from './play.ts';
 import type { Disk } from './system.ts';
-import { LONG, tries } from '../../support/long.ts';
+import { LONG } from '../../support/long.ts';
 
 /** The suite plays the same sequences each time; `npm run test:model` plays new ones, or those of a seed that failed. */
 const ASKED = process.env['MODEL_RUNS'];
-const RUNS = Number(ASKED ?? tries(200));
+const RUNS = Number(ASKED ?? (LONG ? 200 : 20));
 const SEED = process.env['MODEL_SEED'] ?? (ASKED === undefined ? '1' : undefined);
 const PARAMETERS = { numRuns: RUNS, ...(SEED === undefined ? {} : { seed: Number(SEED) }) };
 

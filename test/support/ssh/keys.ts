@@ -25,6 +25,14 @@ export function generateTestKey(type: TestKeyType = 'ed25519', passphrase?: stri
   };
 }
 
+let rsa: TestKey | undefined;
+
+/** The same each time, since finding its primes takes longer than most tests. */
+export function anyRsaKey(): TestKey {
+  rsa ??= generateTestKey('rsa');
+  return rsa;
+}
+
 /**
  * ssh2 1.17 drops leading zero bytes of an ed25519 public key, so that one generated key in 256 is malformed: such a pair is
  * thrown away. Only generation is affected.

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { type TestKey, generateTestKey } from './keys.ts';
+import { type TestKey, generateTestKey, anyRsaKey } from './keys.ts';
 import { closeServer, listenOnLoopback } from './listen.ts';
 
 export interface Sshd {
@@ -45,7 +45,7 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
   const binary = findSshd();
   if (binary === null) throw new Error('sshd is not installed');
   const directory = mkdtempSync(join(tmpdir(), 'lockstep-sshd-'));
-  const hostKeys = options.hostKeys ?? [generateTestKey('ed25519'), generateTestKey('ecdsa'), generateTestKey('rsa')];
+  const hostKeys = options.hostKeys ?? [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
   const port = await freePort();
   const config = writeConfig(directory, port, hostKeys, options);
   // As root sshd wants its privilege separation directory, which a package's service makes at start.
