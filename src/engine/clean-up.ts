@@ -1,12 +1,11 @@
 /**
- * The one thing that is undone unattended: a patch file of this run that LXD has not taken. Uses the approved text of the plan's
- * own `remove-patch` step, which touches nothing but a file with this run's mark, and looks before it sends that. Waits until no
- * command of this run can write the file any more: after a crash it may be under way still. Says what is left when it can't.
+ * What is undone unattended: a patch file of this run that LXD has not taken, and what an upgrade has prepared. Only the approved texts
+ * of the plan's own `remove-patch` and `tidy-upgrade` are sent. The first touches nothing but a file with this run's mark.
  */
 import type { PlanStep } from '../domain/plan/plan.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
-import { execLimitMs, sendLook, sendStep } from './send.ts';
+import { execLimitMs, type Sent, sendLook, sendStep } from './send.ts';
 import type { RunContext } from './context.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
@@ -26,9 +25,7 @@ export async function removeOwnPatch(context: RunContext, run: Run): Promise<rea
 async function removeOn(context: RunContext, run: Run, step: PlanStep, writing: RunStep): Promise<readonly RunSays[]> {
   const { journal } = context;
   await outlast(context, writing);
-  // A process that died on its way to the pause may have been here before.
-  const seen = await sendLook(context, step);
-  const sent = seen.kind === 'done' ? { ...seen, output: null } : await sendStep(context, run, step);
+  const sent = await sendUnlessDone(context, run, step);
   const about = { run: run.id, member: step.member };
   const says: RunSays =
     sent.kind === 'done' ? { code: 'patch-gone', ...about } : { code: 'patch-unsure', ...about, why: sent.note };
@@ -36,11 +33,35 @@ async function removeOn(context: RunContext, run: Run, step: PlanStep, writing: 
   return sent.kind === 'done' ? [] : [says];
 }
 
-/** Only a sending without a known outcome can still be under way; nothing of it outlives its own limit. */
+/** After a crash the file may still be on its way. Only a sending without a known outcome can be, and only until its limit. */
 async function outlast(context: RunContext, step: RunStep): Promise<void> {
   const { deps, draining } = context;
   const { state, startedAt } = step.record;
   if (state !== 'started' && state !== 'unknown') return;
   const left = (startedAt ?? 0) + execLimitMs(context, step) - deps.clock.nowMs();
   if (left > 0) await deps.timers.sleep(left, draining);
+}
+
+/** Puts back what an upgrade has prepared and not tidied up. Says where that failed. */
+export async function tidyUpgrade(context: RunContext, run: Run): Promise<readonly RunSays[]> {
+  const steps = stepsOf(run);
+  const prepared = steps
+    .filter(({ call, record }) => call.kind === 'prepare-upgrade' && record.attempts > 0)
+    .map(({ member }) => member);
+  const due = steps.filter(
+    ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
+  );
+  const tidied = await Promise.all(due.map(async (step) => ({ step, sent: await sendUnlessDone(context, run, step) })));
+  const left = tidied.filter(({ sent }) => sent.kind !== 'done').map(({ step }) => step.member);
+  return left.length === 0 ? [] : [{ code: 'upgrade-left', members: left }];
+}
+
+/** A process that died on its way to the end may have been here before. */
+async function sendUnlessDone(
+  context: RunContext,
+  run: Run,
+  step: PlanStep,
+): Promise<Pick<Sent, 'kind' | 'note' | 'output'>> {
+  const seen = await sendLook(context, step);
+  return seen.kind === 'done' ? { kind: 'done', note: seen.note, output: null } : sendStep(context, run, step);
 }

@@ -35,8 +35,7 @@ export interface HoldAnswer {
 
 const HOLDS: HoldAnswer = { refused: [], silent: [], placed: [] };
 
-/** Asks the members only when what they have would not last. */
-/** `outranks`: only at the start of a run that was approved to take over. */
+/** Asks the members only when what they have would not last. `outranks`: only at the start of a run that was approved to take over. */
 export async function hold(
   context: RunContext,
   run: Run,
@@ -116,4 +115,9 @@ async function findEnded({ deps }: RunContext, text: string): Promise<RunId | nu
   const id = requireRunId(text);
   const known = await deps.store.findRun(id);
   return known !== null && isEnded(known.state) ? id : null;
+}
+
+/** Whoever started it in the meantime needs the markers: they are that run's, not this start's. */
+export async function giveBackUnlessRunning(context: RunContext, run: Run): Promise<readonly RunSays[]> {
+  return (await context.journal.read()).state === 'running' ? [] : giveBack(context, run);
 }

@@ -6,6 +6,7 @@ import type { Run } from '../domain/run/run.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 import type { RunContext } from './context.ts';
 import { lookAgain } from './look-again.ts';
+import type { PlanStage } from '../domain/plan/plan.ts';
 
 const MOST_WRITES = 4;
 
@@ -38,4 +39,12 @@ async function isGoneWithoutEffect(context: RunContext, run: Run, writing: reado
   const gone = members.every(({ facts }) => facts?.leftovers?.patchGlobal === null);
   const nobodyServes = diagnosis.members.every(({ phase }) => phase !== 'serving');
   return unchanged && gone && nobodyServes;
+}
+
+/** Only a member that does not become ready raises the question whether the patch had an effect. */
+export async function mayPatchAgain(context: RunContext, run: Run, stage: PlanStage): Promise<boolean> {
+  if (!stage.steps.some(({ call }) => call.kind === 'await-ready')) return false;
+  if (run.steps.some(({ id, state }) => state === 'unknown' && stage.steps.some((step) => step.id === id)))
+    return false;
+  return preparePatchAgain(context, run);
 }

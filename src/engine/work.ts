@@ -6,26 +6,32 @@ import type { PlanStage } from '../domain/plan/plan.ts';
 import type { Run } from '../domain/run/run.ts';
 import { stageTitle } from '../words/plans/stages.ts';
 import type { RunContext } from './context.ts';
-import { abortRun, pauseRun, stopAtSteps } from './end.ts';
-import { finish } from './finish.ts';
 import { hasOutlived, hold, needOf, VERIFY_NEED_MS } from './hold.ts';
-import { preparePatchAgain } from './patch-again.ts';
 import { stepsToDo, runSteps } from './step.ts';
+import { type Ending, stoppedAt } from './ending.ts';
+import { endRun } from './end.ts';
+import { verifyEnd } from './verify-end.ts';
+import { mayPatchAgain } from './patch-again.ts';
 
 /** Returns the run when it ended or paused, or as it stands when the process drains. */
 export async function work(context: RunContext): Promise<Run> {
+  const ending = await walkStages(context);
+  return endRun(context, ending);
+}
+
+async function walkStages(context: RunContext): Promise<Ending> {
   for (;;) {
     const run = await context.journal.read();
-    if (run.state !== 'running' || context.draining.aborted) return run;
-    if (run.abortRequestedBy !== null) return abortRun(context, run);
+    if (run.state !== 'running' || context.draining.aborted) return { kind: 'as-it-is', run };
+    if (run.abortRequestedBy !== null) return { kind: 'aborted', run };
     const ahead = stepsToDo(context, run).filter((step) => step.stage.after === undefined);
     const stage = ahead[0]?.stage;
     const { refused } = await hold(context, run, stage === undefined ? VERIFY_NEED_MS : needOf(context, stage));
-    if (refused.length > 0) return pauseRun(context, refused);
-    if (stage === undefined) return finish(context, run);
+    if (refused.length > 0) return { kind: 'paused', why: refused };
+    if (stage === undefined) return verifyEnd(context, run);
     const open = ahead.filter((step) => step.stage === stage);
     const isDone = await runSteps(context, run, open);
-    if (context.draining.aborted) return context.journal.read();
+    if (context.draining.aborted) continue;
     if (isDone) {
       await milestone(context, run, stage);
       continue;
@@ -33,16 +39,8 @@ export async function work(context: RunContext): Promise<Run> {
     const now = await context.journal.read();
     if (now.abortRequestedBy !== null || hasOutlived(context)) continue;
     if (await mayPatchAgain(context, now, stage)) continue;
-    return stopAtSteps(context, now, open);
+    return stoppedAt(now, open);
   }
-}
-
-/** Only a member that does not become ready raises the question whether the patch had an effect. */
-async function mayPatchAgain(context: RunContext, run: Run, stage: PlanStage): Promise<boolean> {
-  if (!stage.steps.some(({ call }) => call.kind === 'await-ready')) return false;
-  if (run.steps.some(({ id, state }) => state === 'unknown' && stage.steps.some((step) => step.id === id)))
-    return false;
-  return preparePatchAgain(context, run);
 }
 
 async function milestone(context: RunContext, run: Run, stage: PlanStage): Promise<void> {

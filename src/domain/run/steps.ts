@@ -26,3 +26,12 @@ export function stepsOf(run: Run): readonly RunStep[] {
 function keyOf({ id, member }: Pick<PlanStep, 'id' | 'member'>): string {
   return `${id}@${member}`;
 }
+
+/** A step without its record, which each commit outdates: that is asked of the run which the commit returned. */
+export type Step = Omit<RunStep, 'record'>;
+
+export function recordOf(run: Run, step: Step): StepRecord {
+  const found = run.steps.find(({ id, member }) => id === step.id && member === step.member);
+  if (found === undefined) throw new Error(`run ${run.id} has no record of ${step.key}`);
+  return found;
+}

@@ -1,0 +1,63 @@
+/**
+ * The verification at the end: probe, judge, wait, until all is as planned, or something is lost for good, or the time is over.
+ * Success is never assumed from steps that went well.
+ */
+import type { Run } from '../domain/run/run.ts';
+import { beginHistory, foldHistory, judgeEnd, verifyLimitMs, type VerifyHistory } from '../domain/verify/index.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
+import type { RunContext } from './context.ts';
+import { hasOutlived, hold, VERIFY_NEED_MS, findLost } from './hold.ts';
+import { lookAgain, type Seen } from './look-again.ts';
+import { findStart } from './start-record.ts';
+import { stepsToDo, runSteps } from './step.ts';
+import { type Ending, stoppedAt, endMissed } from './ending.ts';
+
+/** Between two looks while members come up. */
+const PROBE_EVERY_MS = 2_000;
+/** Once all are ready only heartbeats are waited for: what a look comes late is time that a person waits for the last word. */
+const PROBE_READY_MS = 500;
+/** Time for the members to be ready at all, once every step is done. */
+const READY_LIMIT_MS = 60_000;
+
+export async function verifyEnd(context: RunContext, run: Run): Promise<Ending> {
+  const { deps, draining } = context;
+  await deps.failpoints.hit('before-verify');
+  const start = await findStart(deps.store, run);
+  const plan = { ...run.plan, baseline: start.baseline };
+  const begun = deps.clock.nowMs();
+  let history = beginHistory(start);
+  for (;;) {
+    const now = await context.journal.read();
+    if (draining.aborted) return { kind: 'as-it-is', run: now };
+    if (now.abortRequestedBy !== null) return { kind: 'aborted', run: now };
+    const seen = await lookAgain(context);
+    history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
+    // Such as automatic healing, which goes back when every member serves and never before.
+    const due = stepsToDo(context, now).filter(({ stage }) => stage.after === 'verify');
+    const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
+    if (met && due.length === 0) {
+      // What happened while the members were not this run's is not its success.
+      const lost = await findLost(context, now);
+      if (lost.length > 0) return { kind: 'paused', why: lost };
+      return { kind: 'verified', run: now, baseline: start.baseline, seen };
+    }
+    if (met) {
+      const { refused } = await hold(context, run, VERIFY_NEED_MS);
+      if (refused.length > 0) return { kind: 'paused', why: refused };
+      // Verified so far; what is put back now is asked for by the next look.
+      if (await runSteps(context, now, due)) continue;
+      const after = await context.journal.read();
+      if (draining.aborted || after.abortRequestedBy !== null || hasOutlived(context)) continue;
+      return stoppedAt(after, due);
+    }
+    if (unmet.some(({ lasting }) => lasting) || isOver(context, history, begun, seen)) return endMissed(unmet);
+    const pause = history.allReadyAt === null ? PROBE_EVERY_MS : PROBE_READY_MS;
+    await deps.timers.sleep(pause, draining);
+  }
+}
+
+function isOver({ deps }: RunContext, history: VerifyHistory, begun: number, { observation }: Seen): boolean {
+  const now = deps.clock.nowMs();
+  if (history.allReadyAt === null) return now - begun > READY_LIMIT_MS;
+  return now - history.allReadyAt > verifyLimitMs(observation);
+}
