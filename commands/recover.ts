@@ -4,7 +4,7 @@ import { recover as draftRecovery } from '../src/app/run/recover.ts';
 import { WINDOW } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
-import { STRATEGIES } from '../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../src/domain/strategies/index.ts';
 
 export const recover = defineCommand({
   name: 'recover',

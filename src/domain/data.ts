@@ -4,7 +4,9 @@
  */
 import type { FindingKind, Severity } from './finding/finding.ts';
 import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident/incident.ts';
-import type { RefusalCode, Strategy, StepEffect } from './plan/plan.ts';
+import type { RefusalCode } from './plan/refusal.ts';
+import type { Strategy } from './strategies/index.ts';
+import type { StepEffect } from './plan/step.ts';
 import type { ProblemCode } from './base/problem.ts';
 import type { RunState, StepState } from './run/run.ts';
 import type { MemberState, TimelineKind } from './timeline/timeline.ts';

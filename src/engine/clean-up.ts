@@ -2,7 +2,7 @@
  * What is undone unattended: a patch file of this run that LXD has not taken, and what an upgrade has prepared. Only the approved texts
  * of the plan's own `remove-patch` and `tidy-upgrade` are sent. The first touches nothing but a file with this run's mark.
  */
-import type { PlanStep } from '../domain/plan/plan.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { execLimitMs, type Sent, sendLook, sendStep } from './send.ts';

@@ -2,7 +2,7 @@
 import type { ClusterConfig } from '../domain/facts/cluster.ts';
 import type { ClusterName, MemberName, RunId } from '../domain/base/ids.ts';
 import type { ClusterObservation } from '../domain/facts/observation.ts';
-import type { PlanStep } from '../domain/plan/plan.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import type { ReleaseTable } from '../domain/facts/release.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { CountSays } from '../domain/says/access.ts';

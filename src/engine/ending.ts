@@ -6,7 +6,7 @@ import { VERBS } from '../lxd/verbs/index.ts';
 import { stepTitle } from '../words/plans/stages.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 import type { Unmet } from '../domain/verify/index.ts';
-import type { Baseline } from '../domain/plan/plan.ts';
+import type { Baseline } from '../domain/plan/baseline.ts';
 import type { Seen } from './look-again.ts';
 
 export type Ending =

@@ -4,7 +4,7 @@
  * question. A pause leaves them until their deadline: nobody knows how long it lasts.
  */
 import { isEnded, type Run } from '../domain/run/run.ts';
-import type { PlanStage } from '../domain/plan/plan.ts';
+import type { PlanStage } from '../domain/plan/step.ts';
 import { requireRunId, type MemberName, type RunId } from '../domain/base/ids.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import type { TakenOver } from '../domain/plan/take-over.ts';

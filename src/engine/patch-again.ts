@@ -6,7 +6,7 @@ import type { Run } from '../domain/run/run.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 import type { RunContext } from './context.ts';
 import { lookAgain } from './look-again.ts';
-import type { PlanStage } from '../domain/plan/plan.ts';
+import type { PlanStage } from '../domain/plan/step.ts';
 
 const MOST_WRITES = 4;
 

@@ -3,7 +3,7 @@
  * step `retry` goes on, and once every step is done `done` accepts the end as it is. Commits the verdict before the run goes on.
  */
 import { stepsMeant, vouchedFor, weighs } from '../domain/run/persons-word.ts';
-import type { PlanStep } from '../domain/plan/plan.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import { takesVerdict, type Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { VERBS } from '../lxd/verbs/index.ts';

@@ -6,7 +6,7 @@ import { assertNever } from '../domain/base/assert-never.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import { verbOf } from '../domain/plan/verb.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
-import type { PlanStep } from '../domain/plan/plan.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import type { StepSays } from '../domain/says/step.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import type { RunContext } from './context.ts';

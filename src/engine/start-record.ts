@@ -3,7 +3,7 @@
  * Kept in the store, since the end may be judged by another process than the one that began.
  */
 import { z } from 'zod';
-import type { Baseline } from '../domain/plan/plan.ts';
+import type { Baseline } from '../domain/plan/baseline.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { StartRecord } from '../domain/verify/index.ts';
 import type { Store } from '../ports/store.ts';

@@ -2,7 +2,7 @@
  * The walk through a running run's stages: the steps of a stage side by side, the stages one after the other, an abort honoured
  * before the next intent, the verification at the end. The store says where it stands; nothing is remembered here but `again`.
  */
-import type { PlanStage } from '../domain/plan/plan.ts';
+import type { PlanStage } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import { stageTitle } from '../words/plans/stages.ts';
 import type { RunContext } from './context.ts';

@@ -1,5 +1,5 @@
 /** All that is known of one kind of step. Each has a file of its own in `verbs`. */
-import type { StepCall } from '../domain/plan/plan.ts';
+import type { StepCall } from '../domain/plan/step.ts';
 import type { VerbFacts } from '../domain/plan/verb.ts';
 import type { Body } from './texts/build.ts';
 

@@ -4,7 +4,7 @@
  */
 import { FINDING_KINDS } from '../domain/finding/finding.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
-import { STRATEGIES } from '../domain/plan/plan.ts';
+import { STRATEGIES } from '../domain/strategies/index.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 

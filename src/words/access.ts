@@ -1,7 +1,7 @@
 /** Why somebody may not, or not now; and what approvals are worth that were given. */
 import { assertNever } from '../domain/base/assert-never.ts';
 import type { ChangeWindow } from '../domain/facts/cluster.ts';
-import type { RefusalReason } from '../domain/plan/plan.ts';
+import type { RefusalReason } from '../domain/plan/refusal.ts';
 import type { AccessReason } from '../domain/policy/policy.ts';
 import type { AccessSays, CountSays, LapsedSays } from '../domain/says/access.ts';
 import { sentences } from './grammar.ts';

@@ -1,7 +1,7 @@
 /** Why a member did not take the snap that was to lie ready there, and what a person can do. */
 import type { MemberName } from '../domain/base/ids.ts';
 import type { Staging } from '../domain/facts/staging.ts';
-import type { RefusalReason } from '../domain/plan/plan.ts';
+import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type Phrase, lxd, phrase } from '../domain/base/phrase.ts';
 
 type Failed = Extract<Staging, { kind: 'refused' | 'no-answer' }>;

@@ -1,5 +1,5 @@
 /** What a strategy is for somebody who doesn't know its name. */
-import type { Strategy } from '../domain/plan/plan.ts';
+import type { Strategy } from '../domain/strategies/index.ts';
 
 interface StrategyWords {
   /** On the card of a plan and of a run. */

@@ -1,7 +1,8 @@
 /** What the cluster contract expects of each scenario: findings with their members, then the plan or the refusal. */
 import type { FindingKind } from '../../src/domain/finding/finding.ts';
 import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
-import type { RefusalCode, Strategy } from '../../src/domain/plan/plan.ts';
+import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
+import type { Strategy } from '../../src/domain/strategies/index.ts';
 
 type Seen = readonly (readonly [FindingKind, ...string[]])[];
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepKind } from '../../src/domain/plan/plan.ts';
+import type { StepKind } from '../../src/domain/plan/step.ts';
 import type { DaemonState } from '../support/observation-spec.ts';
 import { RUN } from '../support/planning.ts';
 import { aRig, type Rig } from '../support/engine.ts';

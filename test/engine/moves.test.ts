@@ -1,6 +1,7 @@
 /** Refreshes, live SQL and healing through crashes and lost connections: looked at first, and never sent twice without that. */
 import { describe, expect, test } from 'vitest';
-import type { Strategy, StepKind } from '../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../src/domain/strategies/index.ts';
+import type { StepKind } from '../../src/domain/plan/step.ts';
 import type { Failpoint } from '../../src/engine/failpoints.ts';
 import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';

@@ -1,5 +1,5 @@
 /** The fake cluster under the texts that the app really compiles, with answers that take time and say something. */
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { FakeTime } from '../support/fake-clock.ts';

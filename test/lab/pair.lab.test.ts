@@ -3,7 +3,7 @@
  * extensions. Each way out of step, from `status` to the proven end; each test goes on where the one before has left the cluster.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../src/domain/strategies/index.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
 import { allServing, changesDone, crashLooping, lxcList, rows, serving, waiting, withShortStops } from './state.ts';

@@ -3,7 +3,7 @@
  * run is never believed alone: rows, processes and files are read on the members themselves.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../src/domain/strategies/index.ts';
 import { REPAIRS } from '../contract/cluster-expected.ts';
 import { type Lab, startLab } from './lab.ts';
 import { isScenarioName } from './scenarios.ts';

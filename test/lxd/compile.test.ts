@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/base/ids.ts';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
 import { compileOffer } from '../../src/lxd/offer-script.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';

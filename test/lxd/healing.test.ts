@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import { openApiThread } from '../support/api-thread.ts';
 import { DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, RUN, runStep } from '../support/step-members.ts';

@@ -1,10 +1,9 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import { openApiThread } from '../support/api-thread.ts';
-import type { MemberRoot } from '../support/member-root.ts';
+import { type MemberRoot, COMMON } from '../support/member-root.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { COMMON } from '../support/member-root.ts';
 import { createStepMembers, lookAt, RUN, runStep } from '../support/step-members.ts';
 
 const members = createStepMembers();

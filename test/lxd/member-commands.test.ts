@@ -1,6 +1,6 @@
 /** What the texts for a member call, read out of the texts: the list that the doctor checks is complete, and nothing more. */
 import { expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import { dropMarkerText, takeMarkerText } from '../../src/lxd/texts/marker.ts';
 import { pruneBackupsText } from '../../src/lxd/texts/prune.ts';
 import { stageText, stagingProgressText, unstageText } from '../../src/lxd/staging.ts';

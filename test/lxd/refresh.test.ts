@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { longTest } from '../support/long.ts';

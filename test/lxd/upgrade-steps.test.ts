@@ -1,7 +1,7 @@
 /** What an upgrade does on one member, with a small snapd that keeps its state in files. */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';

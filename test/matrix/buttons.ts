@@ -1,5 +1,5 @@
 /** Which button a careful person presses on a paused run. They look at the member before they say that a step is done. */
-import type { StepKind } from '../../src/domain/plan/plan.ts';
+import type { StepKind } from '../../src/domain/plan/step.ts';
 import { openSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
 import type { Answer } from './cases.ts';
 import type { MemberSight, Sight } from './ground.ts';

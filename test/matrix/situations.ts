@@ -1,5 +1,5 @@
 /** What is repaired while Lockstep is killed: one situation for each way that a strategy has of changing members. Data alone. */
-import type { Strategy } from '../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../src/domain/strategies/index.ts';
 
 export interface Situation {
   readonly name: string;

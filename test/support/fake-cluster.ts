@@ -4,7 +4,7 @@
  */
 import { patchMark } from '../../src/domain/base/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../src/domain/facts/observation.ts';
-import type { StepKind } from '../../src/domain/plan/plan.ts';
+import type { StepKind } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
 import { act, isDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
 import { lookText, LOST, requireOrder } from './order-text.ts';

@@ -3,7 +3,7 @@
  * it with all others, as LXD before the upstream fix does (lxd-facts §0, §1, §10).
  */
 import { assertNever } from '../../src/domain/base/assert-never.ts';
-import type { PatchParams, StepCall } from '../../src/domain/plan/plan.ts';
+import type { PatchParams, StepCall } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
 import type { DaemonState, MemberSpec } from './observation-spec.ts';
 

@@ -6,7 +6,9 @@ import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check-mov
 import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
 import type { Finding } from '../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import type { Alternative, PlanStage, Refusal } from '../../src/domain/plan/plan.ts';
+import type { Alternative } from '../../src/domain/plan/plan.ts';
+import type { Refusal } from '../../src/domain/plan/refusal.ts';
+import type { PlanStage } from '../../src/domain/plan/step.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { plan, type Told, type ToldPlan } from './planning.ts';
 import { RELEASES } from './releases.ts';

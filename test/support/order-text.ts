@@ -1,5 +1,5 @@
 /** The texts of the fake cluster's catalogue: a verb, and the whole call, so that the members do what this very step says. */
-import type { StepCall } from '../../src/domain/plan/plan.ts';
+import type { StepCall } from '../../src/domain/plan/step.ts';
 
 /** What stands for the compiled text of a step. */
 export function orderText(call: StepCall): string {

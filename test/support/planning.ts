@@ -2,7 +2,8 @@
 import { diagnose } from '../../src/domain/diagnose/index.ts';
 import { requireRunId } from '../../src/domain/base/ids.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import type { Plan, Planned, RefusalCode } from '../../src/domain/plan/plan.ts';
+import type { Plan, Planned } from '../../src/domain/plan/plan.ts';
+import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
 import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { plannedInWords } from '../../src/words/planned.ts';

@@ -1,5 +1,6 @@
 /** What a person is told of each of several situations, as text to be held against a file: every reason, and the way forward. */
-import type { Plan, PlanStep } from '../../src/domain/plan/plan.ts';
+import type { Plan } from '../../src/domain/plan/plan.ts';
+import type { PlanStep } from '../../src/domain/plan/step.ts';
 import type { Told } from './planning.ts';
 import { phraseText } from '../../src/domain/base/phrase.ts';
 

@@ -3,7 +3,7 @@
  * is asked for at each reading. A cluster or member that is no longer configured has none.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { STRATEGIES, type Strategy } from '../../domain/plan/plan.ts';
+import { STRATEGIES, type Strategy } from '../../domain/strategies/index.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import { isAtWork, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';

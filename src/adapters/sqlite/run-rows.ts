@@ -4,7 +4,8 @@
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
 import { olderExplanation, olderNote } from '../../domain/timeline/older-texts.ts';
-import type { Plan, Strategy } from '../../domain/plan/plan.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { Strategy } from '../../domain/strategies/index.ts';
 import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
 import type { RunSays } from '../../domain/says/run.ts';
 import type { StepSays } from '../../domain/says/step.ts';

@@ -1,6 +1,6 @@
 /** The answers that every handler gives: a refusal and a problem, with their data. */
 import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
-import type { Refusal, RefusalCode } from '../../domain/plan/plan.ts';
+import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/base/problem.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import type { Call } from './call.ts';

@@ -1,7 +1,7 @@
 /** Roles asked per cluster, and what a refused person is told. The rules themselves are in `domain/policy`. */
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Person } from '../../domain/policy/person.ts';
-import type { Refusal, RefusalReason } from '../../domain/plan/plan.ts';
+import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
 import { authorise, mayView, type PolicyAction } from '../../domain/policy/policy.ts';
 import { accessReason } from '../../words/access.ts';
 import { wayForwardWords } from '../../words/answers/way-forward.ts';

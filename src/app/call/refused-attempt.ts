@@ -1,6 +1,6 @@
 /** An attempt to decide about a run by somebody who may not: on record, and once in the thread of the run's card, where others see it. */
 import { canonicalJson } from '../../domain/base/canonical.ts';
-import type { RefusalReason } from '../../domain/plan/plan.ts';
+import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { RunFacts } from '../../domain/says/run.ts';
 import type { Call } from './call.ts';

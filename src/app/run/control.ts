@@ -5,7 +5,7 @@
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { describePerson } from '../../domain/policy/person.ts';
 import { weighs } from '../../domain/run/persons-word.ts';
-import type { Refusal, RefusalCode } from '../../domain/plan/plan.ts';
+import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
 import { authoriseWord } from '../../domain/policy/policy.ts';
 import { isEnded, openSteps, takesVerdict, type Run } from '../../domain/run/run.ts';
 import { VERBS } from '../../lxd/verbs/index.ts';

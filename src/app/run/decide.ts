@@ -6,7 +6,8 @@ import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { againCommand } from '../../words/cards/values.ts';
 import type { ClusterName, RunId } from '../../domain/base/ids.ts';
 import { describePerson, principalOf, type Person } from '../../domain/policy/person.ts';
-import { takesGlass, type Refusal, type RefusalReason } from '../../domain/plan/plan.ts';
+import { takesGlass } from '../../domain/plan/plan.ts';
+import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
 import {
   approvalAction,
   authorise,

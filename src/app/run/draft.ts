@@ -5,7 +5,8 @@
 import type { UpgradeAside } from '../../words/cards/brief.ts';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { takesGlass, type Plan, type Planned, type Refusal } from '../../domain/plan/plan.ts';
+import { takesGlass, type Plan, type Planned } from '../../domain/plan/plan.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
 import { describePerson, principalOf } from '../../domain/policy/person.ts';
 import { newRun } from '../../domain/run/new-run.ts';
 import { isAppointed, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';

@@ -5,7 +5,8 @@
 import { z } from 'zod';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { UpgradeAside } from '../../words/cards/brief.ts';
-import { type Alternative, STRATEGIES } from '../../domain/plan/plan.ts';
+import type { Alternative } from '../../domain/plan/plan.ts';
+import { STRATEGIES } from '../../domain/strategies/index.ts';
 import type { Store } from '../../ports/store.ts';
 import { parseJson } from '../../domain/base/json.ts';
 import { MEMBER, readableItems } from '../call/stored.ts';

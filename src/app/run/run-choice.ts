@@ -5,7 +5,7 @@
 import { RUN_ID_PATTERN, type RunId } from '../../domain/base/ids.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/base/result.ts';
-import type { RefusalReason } from '../../domain/plan/plan.ts';
+import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import { isExpired } from '../../domain/policy/policy.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import {

@@ -1,6 +1,6 @@
 /** The run that a rollback is to undo: of this cluster, over, and one that wrote a patch. */
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { Undo } from '../../domain/plan/plan.ts';
+import type { Undo } from '../../domain/plan/effects.ts';
 import { err, ok, type Result } from '../../domain/base/result.ts';
 import { statesBefore } from '../../domain/run/run-machine.ts';
 import type { Run } from '../../domain/run/run.ts';

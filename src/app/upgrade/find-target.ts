@@ -68,7 +68,7 @@ async function headsFor({ offers }: AppDeps, seen: Seen): Promise<ReadonlyMap<st
 /** A lower release may be on the members still, and in no channel any more. */
 function keptFor({ releases }: AppDeps, seen: Seen, to: string | null): ReadonlyMap<string, string> {
   if (to === null) return new Map();
-  const view = viewOf({ ...seen, releases, strategy: null, instances: 'keep', confirmStop: null, run: null });
+  const view = viewOf({ ...seen, releases, instances: 'keep', confirmStop: null, run: null });
   const answer = requestedTarget(view, to);
   return answer.kind === 'target' ? answer.target.revisions : new Map();
 }

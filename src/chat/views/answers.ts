@@ -1,6 +1,6 @@
 /** The short answers: a refusal, a problem, a check before a change. Each with its reason and the way forward. */
 import type { CheckData, ProblemData, RefusalData } from '../../domain/data.ts';
-import type { Refusal } from '../../domain/plan/plan.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/base/problem.ts';
 import { fitting, MOST_LINES } from '../budget.ts';
 import { fields, heading, message, nextCommand, nextWords, people, text } from '../build.ts';

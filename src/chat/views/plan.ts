@@ -4,7 +4,8 @@
  */
 import type { PlanData } from '../../domain/data.ts';
 import { momentWords, describeDuration } from '../../words/spans.ts';
-import { isBreakGlass, takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import { isBreakGlass } from '../../domain/strategies/index.ts';
+import { takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
 import type { Lapsed } from '../../domain/policy/standing.ts';
 import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
 import { lapsedWords } from '../../words/access.ts';

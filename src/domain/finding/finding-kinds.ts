@@ -1,6 +1,6 @@
 /** What a kind of finding means for those who decide: one row for each. Who asks one of these questions asks here. */
 import type { FindingKind } from './finding.ts';
-import type { RefusalCode } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
 
 interface KindTraits {
   /**

@@ -4,7 +4,7 @@
  */
 import type { DaemonPhase } from '../diagnose/types.ts';
 import type { MemberFacts } from '../facts/observation.ts';
-import type { PlanStep, StepCall, StepEffect, StepKind } from './plan.ts';
+import type { PlanStep, StepCall, StepEffect, StepKind } from './step.ts';
 import type { MemberState } from '../timeline/timeline.ts';
 
 export type CallOf<K extends StepKind> = Extract<StepCall, { readonly kind: K }>;

@@ -1,7 +1,8 @@
 /** What the planner answers, as values. `src/words/planned.ts` has the sentences. */
 import type { FindingWay } from '../finding/finding.ts';
 import type { ClusterName } from '../base/ids.ts';
-import type { Plan, Strategy } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Strategy } from '../strategies/index.ts';
 import type { RefusalSays } from '../says/refusals/index.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 

@@ -3,7 +3,7 @@
  * by. Owns who is concerned and the bounded lists; unknown is null, never an empty list.
  */
 import type { AutostartFacts } from '../facts/observation.ts';
-import type { MemberStarts } from '../plan/plan.ts';
+import type { MemberStarts } from '../plan/effects.ts';
 import type { StrategyRules } from '../strategies/strategy.ts';
 import type { PlannerView, ReachedMember } from '../strategies/shared/view.ts';
 

@@ -1,6 +1,5 @@
 /** Which strategy is right now, and why each of the others is not possible. */
-import { STRATEGIES, type Strategy } from '../plan/plan.ts';
-import { RULES } from '../strategies/index.ts';
+import { STRATEGIES, type Strategy, RULES } from '../strategies/index.ts';
 import type { PlannerView } from '../strategies/shared/view.ts';
 import type { Choice } from './answer.ts';
 

@@ -3,7 +3,7 @@
  * finding speaks for which code, so that a refusal and the findings beside it never say two things.
  */
 import type { Finding, FindingKind, FindingWay } from '../finding/finding.ts';
-import type { RefusalCode } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 import type { PlannerView } from '../strategies/shared/view.ts';
 

@@ -2,12 +2,13 @@
  * From a diagnosis to a plan or a refusal: pure. Owns the decision alone; each strategy has its rules. One that was named is planned or
  * refused, never replaced by another.
  */
-import type { Baseline, Plan, Strategy } from '../plan/plan.ts';
+import type { Baseline } from '../plan/baseline.ts';
+import type { Plan } from '../plan/plan.ts';
+import { type Strategy, RULES } from '../strategies/index.ts';
 import { planFacts } from '../plan/plan-facts.ts';
-import { RULES } from '../strategies/index.ts';
 import { notNow, type Reason } from '../strategies/shared/reasons.ts';
 import { equalTargets } from '../strategies/shared/targets.ts';
-import { viewOf, type PlanInput, type PlannerView } from '../strategies/shared/view.ts';
+import { viewOf, type PlannerView, type StrategyInput } from '../strategies/shared/view.ts';
 import type { Verbs } from '../plan/verb.ts';
 import { noteLxcfs } from '../verify/lxcfs.ts';
 import type { Answer } from './answer.ts';
@@ -17,7 +18,10 @@ import { asDiagnosed } from './diagnosed.ts';
 import { wayAfterRefusal } from './next.ts';
 import { numbered } from './steps.ts';
 
-export type { PlanInput } from '../strategies/shared/view.ts';
+export interface PlanInput extends StrategyInput {
+  /** Named by the operator, or null: the safest that fits. */
+  readonly strategy: Strategy | null;
+}
 
 export function planRecovery(input: PlanInput, verbs: Verbs): Answer {
   const view = viewOf(input);

@@ -4,14 +4,14 @@
  */
 import { namesOf } from '../diagnose/text.ts';
 import type { FindingKind, FindingWay } from '../finding/finding.ts';
-import type { RefusalCode, Strategy } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
+import { type Strategy, RULES } from '../strategies/index.ts';
 import type { ActSays, Chore } from '../says/acts.ts';
 import type { ByHand } from '../says/by-hand.ts';
 import { commandTo } from '../finding/way.ts';
 import { removeDeadByHand, rollForwardByHand, sqlByHand, startByHand } from '../strategies/shared/by-hand.ts';
 import { diagnosedWay } from './diagnosed.ts';
 import { heldByHand } from '../strategies/shared/guard-held.ts';
-import { RULES } from '../strategies/index.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 import { inPhase, type PlannerView } from '../strategies/shared/view.ts';
 

@@ -4,14 +4,14 @@
  */
 import { canonicalJson } from '../base/canonical.ts';
 import type { Diagnosis } from '../diagnose/types.ts';
-import type { Plan, PlanStep } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { PlanStep } from '../plan/step.ts';
 import { changedFacts, planFacts } from '../plan/plan-facts.ts';
 import type { ChangedSays } from '../says/changed.ts';
 import type { PlanFact } from '../says/plan-fact.ts';
 import type { Verbs } from '../plan/verb.ts';
 import type { Answer } from './answer.ts';
-import { planRecovery } from './index.ts';
-import type { PlanInput } from '../strategies/shared/view.ts';
+import { planRecovery, type PlanInput } from './index.ts';
 
 export type Holding =
   | { readonly kind: 'holds' }

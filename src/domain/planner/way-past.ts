@@ -3,15 +3,13 @@
  * that is refused for a reason which is known already.
  */
 import type { Finding, FindingWay } from '../finding/finding.ts';
-import type { Strategy } from '../plan/plan.ts';
-import { STRATEGIES } from '../plan/plan.ts';
+import { type Strategy, STRATEGIES, RULES } from '../strategies/index.ts';
 import { wayAfterRefusal } from './next.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 import { recommendedOf } from './choose.ts';
-import { RULES } from '../strategies/index.ts';
-import { viewOf, type PlannerView, type PlanInput } from '../strategies/shared/view.ts';
+import { viewOf, type PlannerView, type StrategyInput } from '../strategies/shared/view.ts';
 
-type Seen = Pick<PlanInput, 'observation' | 'diagnosis' | 'releases'>;
+type Seen = Pick<StrategyInput, 'observation' | 'diagnosis' | 'releases'>;
 
 /** No plan is made of it, only reasons against one, and none of them lies in what becomes of old back-ups. */
 const NO_PRUNING = { keep: 0, olderThanMs: 0 };
@@ -24,7 +22,7 @@ export function withOpenWays(seen: Seen): readonly Finding[] {
     if (command?.name !== 'recover') return finding;
     const strategy = STRATEGIES.find((one) => one === command.options['strategy']) ?? null;
     const to = typeof command.options['to'] === 'string' ? command.options['to'] : null;
-    const view = viewOf({ ...seen, cluster, strategy, to, instances: 'keep', confirmStop: 'at-approval', run: null });
+    const view = viewOf({ ...seen, cluster, to, instances: 'keep', confirmStop: 'at-approval', run: null });
     return { ...finding, way: leadingOn(finding.way, wayPast(view, strategy)) };
   });
 }

@@ -8,7 +8,8 @@ import { isWithin } from './change-window.ts';
 import { assertNever } from '../base/assert-never.ts';
 import type { ClusterConfig } from '../facts/cluster.ts';
 import { principalOf, type Person } from './person.ts';
-import { takesGlass, type Plan, type RefusalCode } from '../plan/plan.ts';
+import { takesGlass, type Plan } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
 import type { Run } from '../run/run.ts';
 import type { AccessSays } from '../says/access.ts';
 

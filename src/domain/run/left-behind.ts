@@ -1,5 +1,6 @@
 /** What a run has set on its members and not taken back, as far as its own record tells. */
-import type { Plan, StepKind } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { StepKind } from '../plan/step.ts';
 import type { RunSays } from '../says/run.ts';
 import type { Run } from './run.ts';
 import { type RunStep, stepsOf } from './steps.ts';

@@ -1,5 +1,5 @@
 /** How far a run is, by the stages of its plan. */
-import type { PlanStage } from '../plan/plan.ts';
+import type { PlanStage } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
 
 /** Index of the first stage that is not done; their number where all are. */

@@ -1,6 +1,7 @@
 /** A run of a plan, its states and records. The transitions are in `run-machine.ts`; the store keeps these values. */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../base/ids.ts';
-import type { Plan, Strategy } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Strategy } from '../strategies/index.ts';
 import type { RunSays } from '../says/run.ts';
 import type { StepSays } from '../says/step.ts';
 

@@ -3,7 +3,7 @@
  * Pure. A step that somebody called done proves nothing.
  */
 import type { MemberName } from '../base/ids.ts';
-import type { PlanStep } from '../plan/plan.ts';
+import type { PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
 import type { MemberState } from '../timeline/timeline.ts';
 import { changesMember, verbOf, type Verbs } from '../plan/verb.ts';

@@ -1,5 +1,5 @@
 /** The steps of a run, each as it was planned and as it stands. */
-import type { PlanStage, PlanStep } from '../plan/plan.ts';
+import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
 
 /** As of the run that it was taken from: a commit returns another. */

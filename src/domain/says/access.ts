@@ -1,7 +1,7 @@
 /** Why somebody may not, or not now, as values. `src/words/access.ts` has the sentences. */
 import type { ClusterName } from '../base/ids.ts';
 import type { ChangeWindow } from '../facts/cluster.ts';
-import type { Strategy } from '../plan/plan.ts';
+import type { Strategy } from '../strategies/index.ts';
 
 export type AccessSays =
   /** `nobody`: the configuration names nobody for it. */

@@ -1,6 +1,7 @@
 /** Why an approved plan is not the one for the cluster any more. */
 import type { MemberName } from '../base/ids.ts';
-import type { StepCall, Strategy } from '../plan/plan.ts';
+import type { StepCall } from '../plan/step.ts';
+import type { Strategy } from '../strategies/index.ts';
 import type { ChangedFact } from '../plan/plan-facts.ts';
 import type { RefusalSays } from './refusals/index.ts';
 

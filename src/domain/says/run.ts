@@ -4,7 +4,8 @@
  */
 import type { ClusterName, MemberName, RunId } from '../base/ids.ts';
 import type { ChangeWindow } from '../facts/cluster.ts';
-import type { RefusalCode, Strategy } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
+import type { Strategy } from '../strategies/index.ts';
 import type { CountSays } from './access.ts';
 import type { ChangedSays } from './changed.ts';
 import type { EndSays, StartedOn } from './end.ts';

@@ -1,5 +1,4 @@
-/** Every strategy with its rules. In which order they are offered, and of several the first recommended, `STRATEGIES` in `plan.ts` says. */
-import type { Strategy } from '../plan/plan.ts';
+/** Every strategy, in the order in which they are offered. Of several that could be planned, the first is recommended. */
 import { alignRevision } from './align-revision/index.ts';
 import { patchInPlace } from './patch-in-place/index.ts';
 import { plannedDowngrade } from './planned-downgrade/index.ts';
@@ -10,7 +9,7 @@ import type { StrategyRules } from './strategy.ts';
 import { unblockDeadRow } from './unblock-dead-row/index.ts';
 import { upgrade } from './upgrade/index.ts';
 
-export const RULES: Readonly<Record<Strategy, StrategyRules>> = {
+export const RULES = {
   'sql-live': sqlLive,
   'patch-in-place': patchInPlace,
   'stop-patch-start': stopPatchStart,
@@ -19,4 +18,17 @@ export const RULES: Readonly<Record<Strategy, StrategyRules>> = {
   rollback,
   'unblock-dead-row': unblockDeadRow,
   upgrade,
-};
+} as const satisfies Record<string, StrategyRules>;
+
+export type Strategy = keyof typeof RULES;
+
+export const STRATEGIES: readonly Strategy[] = Object.keys(RULES).filter(isStrategy);
+
+/** A stored run may have the strategy of a later Lockstep. */
+export function isStrategy(name: string): name is Strategy {
+  return Object.hasOwn(RULES, name);
+}
+
+export function isBreakGlass(strategy: Strategy): boolean {
+  return isStrategy(strategy) && RULES[strategy].isBreakGlass === true;
+}

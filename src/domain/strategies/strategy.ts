@@ -1,5 +1,5 @@
 /** All that is known of one strategy. Each has a folder of its own; what several share is in `shared`. */
-import type { GivenUp, PlanEffects, UpgradeFacts } from '../plan/plan.ts';
+import type { GivenUp, PlanEffects, UpgradeFacts } from '../plan/effects.ts';
 import type { ByHand } from '../says/by-hand.ts';
 import type { StageDraft } from './shared/drafts.ts';
 import type { PlannedTargets } from './shared/targets.ts';
@@ -20,6 +20,8 @@ export interface StrategyRules {
   readonly givenUp?: (view: PlannerView) => GivenUp | null;
   /** The same as a person would type it, where it may run; null where it is more than a command. */
   readonly byHand?: (view: PlannerView) => ByHand | null;
+  /** Only those who are named for break-glass may approve it, alone and with a reason. */
+  readonly isBreakGlass?: true;
   /** `--to` goes with it. */
   readonly takesTarget?: true;
   /** `--instances stop` goes with it. */

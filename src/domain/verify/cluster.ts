@@ -3,7 +3,7 @@
  * on after all were ready. Equal rows and ONLINE alone prove nothing.
  */
 import type { MemberName } from '../base/ids.ts';
-import type { MemberTarget } from '../plan/plan.ts';
+import type { MemberTarget } from '../plan/baseline.ts';
 import type { EndQuestion, Unmet } from './types.ts';
 
 export function checkCluster(question: EndQuestion): readonly Unmet[] {

@@ -7,7 +7,7 @@
 import type { DaemonPhase, Diagnosis } from '../diagnose/types.ts';
 import type { MemberName } from '../base/ids.ts';
 import type { ClusterObservation, MemberObservation } from '../facts/observation.ts';
-import type { MemberTarget } from '../plan/plan.ts';
+import type { MemberTarget } from '../plan/baseline.ts';
 import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
 import { checkMember } from './member.ts';

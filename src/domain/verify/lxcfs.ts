@@ -5,7 +5,7 @@
  */
 import type { MemberName } from '../base/ids.ts';
 import type { MemberFacts } from '../facts/observation.ts';
-import type { Baseline } from '../plan/plan.ts';
+import type { Baseline } from '../plan/baseline.ts';
 import type { Unmet } from './types.ts';
 
 type Noted = Baseline['lxcfs'][number];

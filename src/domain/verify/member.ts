@@ -4,7 +4,7 @@
  */
 import type { MemberAssessment } from '../diagnose/types.ts';
 import type { MemberFacts } from '../facts/observation.ts';
-import type { MemberTarget } from '../plan/plan.ts';
+import type { MemberTarget } from '../plan/baseline.ts';
 import { verbOf } from '../plan/verb.ts';
 import type { EndQuestion, Unmet } from './types.ts';
 

@@ -3,7 +3,7 @@
  * (recovery rules, "After").
  */
 import type { ClusterObservation } from '../facts/observation.ts';
-import type { Baseline } from '../plan/plan.ts';
+import type { Baseline } from '../plan/baseline.ts';
 import type { StartedOn } from '../says/end.ts';
 
 const MOST_NAMES = 10;

@@ -1,5 +1,5 @@
 /** What every statement is guarded by: the rows and counts that were read, and a deadline, so that a forgotten one does nothing. */
-import type { PatchParams } from '../../domain/plan/plan.ts';
+import type { PatchParams } from '../../domain/plan/step.ts';
 import { wholeNumber } from './build.ts';
 
 export const LONGEST_LIFE_S = 900;

@@ -8,7 +8,7 @@
  * member begins with a look at the marker, so that who lost it, and does not know yet, changes nothing.
  */
 import { patchMark, requireRunId, RUN_ID_PATTERN, type RunId } from '../../domain/base/ids.ts';
-import { STRATEGIES, type Strategy } from '../../domain/plan/plan.ts';
+import { STRATEGIES, type Strategy } from '../../domain/strategies/index.ts';
 import { buildText, EXIT_CODES, wholeNumber } from './build.ts';
 
 export interface MarkerOwner {

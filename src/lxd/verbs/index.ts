@@ -1,5 +1,5 @@
 /** Every verb, in the order in which a run may come to it. */
-import type { StepKind } from '../../domain/plan/plan.ts';
+import type { StepKind } from '../../domain/plan/step.ts';
 import type { CallOf } from '../../domain/plan/verb.ts';
 import type { Verb } from '../verb.ts';
 import { askSnapd } from './ask-snapd.ts';

@@ -5,7 +5,7 @@
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { RUN_ID_PATTERN } from '../../domain/base/ids.ts';
-import type { PatchParams } from '../../domain/plan/plan.ts';
+import type { PatchParams } from '../../domain/plan/step.ts';
 import { DEADLINE, guardOf, LONGEST_LIFE_S } from '../texts/guard.ts';
 import { waitedMs } from '../timeouts.ts';
 import { wholeNumber, type Body, type LibraryPart } from '../texts/build.ts';

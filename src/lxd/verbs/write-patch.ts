@@ -3,7 +3,7 @@
  * carries a deadline, so that a forgotten one does nothing; a foreign file is never touched.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
-import type { PatchParams } from '../../domain/plan/plan.ts';
+import type { PatchParams } from '../../domain/plan/step.ts';
 import { wholeBackup } from '../texts/backup-folder.ts';
 import { DEADLINE, guardOf, LONGEST_LIFE_S } from '../texts/guard.ts';
 import { thresholdText } from '../texts/healing.ts';

@@ -1,5 +1,5 @@
 /** What somebody does next who may not, or not now. */
-import type { RefusalReason } from '../../domain/plan/plan.ts';
+import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import { type Phrase, lxd, phrase } from '../../domain/base/phrase.ts';
 
 export function wayForwardWords(cluster: string, reasons: readonly RefusalReason[]): Phrase {

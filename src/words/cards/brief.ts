@@ -4,10 +4,13 @@
  */
 import type { MemberName } from '../../domain/base/ids.ts';
 import type { Session } from '../../domain/facts/staging.ts';
-import type { PatchParams, Plan, PlanStep, StepCall, StepKind, UpgradeFacts } from '../../domain/plan/plan.ts';
+import type { PatchParams, PlanStep, StepCall, StepKind } from '../../domain/plan/step.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { UpgradeFacts } from '../../domain/plan/effects.ts';
 import { planWords } from '../plans/index.ts';
 import { shortened, plural } from '../grammar.ts';
 import { describeSoFar, shortVersion } from './values.ts';
+import type { CallOf } from '../../domain/plan/verb.ts';
 
 /** What is no part of the plan: it may be otherwise by the time that it runs. */
 export interface UpgradeAside {
@@ -67,8 +70,6 @@ function sessionWords(sessions: readonly Session[]): string {
 function backWords({ schema }: UpgradeFacts): string {
   return schema.after > schema.before ? 'until the last member has it' : 'the old snap stays on each member';
 }
-
-type CallOf<K extends StepKind> = Extract<StepCall, { kind: K }>;
 
 function callsOf<K extends StepKind>(steps: readonly PlanStep[], kind: K): readonly CallOf<K>[] {
   return steps.map(({ call }): StepCall => call).filter((call): call is CallOf<K> => call.kind === kind);

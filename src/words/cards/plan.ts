@@ -1,5 +1,6 @@
 /** A plan on its card and in full. */
-import { takesGlass, type Plan, type PatchParams } from '../../domain/plan/plan.ts';
+import { takesGlass, type Plan } from '../../domain/plan/plan.ts';
+import type { PatchParams } from '../../domain/plan/step.ts';
 import { shortVersion } from './values.ts';
 
 /** Break-glass is loud from the first line on. */

@@ -6,7 +6,7 @@ import type { DaemonWord } from '../../domain/data.ts';
 import { describeDuration, momentWords } from '../spans.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import { releaseOf } from '../../domain/facts/release.ts';
-import type { Strategy } from '../../domain/plan/plan.ts';
+import type { Strategy } from '../../domain/strategies/index.ts';
 import { isAppointed, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 
 /** A span that goes on: nobody needs its milliseconds. */

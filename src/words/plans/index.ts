@@ -1,5 +1,6 @@
 /** What a person reads of a plan before approving it. */
-import type { GivenUp, Plan } from '../../domain/plan/plan.ts';
+import type { GivenUp } from '../../domain/plan/effects.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import type { FollowUpSays, LastingSays, RollbackSays } from '../../domain/says/plan.ts';
 import { refreshCommand } from '../by-hand.ts';
 import { listAll } from '../grammar.ts';

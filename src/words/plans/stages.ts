@@ -1,8 +1,8 @@
 /** What the stages of a plan are called on its way from the approval to the end. */
-import type { Plan, PlanStage, StepCall } from '../../domain/plan/plan.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { PlanStage, StepCall } from '../../domain/plan/step.ts';
 import { laterWords } from '../later.ts';
-
-type Strategy = Plan['strategy'];
+import type { Strategy } from '../../domain/strategies/index.ts';
 
 export function stageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
   const [first] = steps;

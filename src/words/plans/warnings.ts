@@ -1,5 +1,6 @@
 /** What else a person should know of a plan before approving it. */
-import type { MemberStarts, Plan } from '../../domain/plan/plan.ts';
+import type { MemberStarts } from '../../domain/plan/effects.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import type { WarningSays } from '../../domain/says/plan.ts';
 import { healingByHand } from '../by-hand.ts';
 import { listAll } from '../grammar.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { type FindingKind, sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { diagnoseInWords } from '../../support/diagnosing.ts';
 import { anySpec } from '../../support/any-observation.ts';
 import { livedSpec } from '../../support/lived-observation.ts';

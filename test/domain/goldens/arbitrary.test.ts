@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { anySpec } from '../../support/any-observation.ts';
 import { observationOf } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';

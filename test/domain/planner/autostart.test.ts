@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
-import type { Strategy } from '../../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing, requirePlan, stoppedAll } from '../../support/planning.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { diagnoseInWords } from '../../support/diagnosing.ts';
 import { codesOf, downgradedAll, plan } from '../../support/planning.ts';
 

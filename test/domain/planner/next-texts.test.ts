@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import type { Strategy } from '../../../src/domain/plan/plan.ts';
+import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { baselineOf } from '../../../src/domain/planner/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { align, clusterOf, type Each } from '../../support/moving.ts';

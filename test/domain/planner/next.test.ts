@@ -2,7 +2,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import { STRATEGIES, type RefusalReason } from '../../../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
+import type { RefusalReason } from '../../../src/domain/plan/refusal.ts';
 import { anySpec } from '../../support/any-observation.ts';
 import { observationOf, THEIR_MARKER, three } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing } from '../../support/planning.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
-import type { RefusalCode, Strategy } from '../../../src/domain/plan/plan.ts';
+import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
+import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { releaseTable } from '../../../src/lxd/data/index.ts';
 import { logLine, observationOf, THEIR_MARKER, three, UNREACHABLE } from '../../support/observation.ts';

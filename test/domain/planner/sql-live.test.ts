@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RefusalCode } from '../../../src/domain/plan/plan.ts';
+import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/facts/observation.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
-import type { Plan, RefusalCode } from '../../../src/domain/plan/plan.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
+import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { codesOf, deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';

@@ -1,7 +1,7 @@
 /** Instances that run at the end and did not before: what is said of them, and how much of it. */
 import { expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import type { Baseline } from '../../../src/domain/plan/plan.ts';
+import type { Baseline } from '../../../src/domain/plan/baseline.ts';
 import { startedSince } from '../../../src/domain/verify/started.ts';
 import { startedWords } from '../../../src/words/runs/end.ts';
 import { endOf } from '../../support/judging.ts';

@@ -4,7 +4,7 @@
  * held against the invariants.
  */
 import type fc from 'fast-check';
-import type { StepKind } from '../../../src/domain/plan/plan.ts';
+import type { StepKind } from '../../../src/domain/plan/step.ts';
 import { isEnded, type Run } from '../../../src/domain/run/run.ts';
 import type { Fault } from './members.ts';
 import { isSending, quiet } from './gates.ts';

@@ -7,7 +7,7 @@ import { assertNever } from '../../../src/domain/base/assert-never.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { ExecOutcome, ExecRequest, Target, Transport } from '../../../src/ports/transport.ts';
-import type { PlanStep, StepKind } from '../../../src/domain/plan/plan.ts';
+import type { PlanStep, StepKind } from '../../../src/domain/plan/step.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import type { FakeMarkers } from '../../support/markers.ts';

@@ -1,7 +1,7 @@
 /** Plays one sequence on a fresh system, then lets everything come to rest, takes the way out that a person has, and judges. */
 import fc from 'fast-check';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
-import type { StepKind } from '../../../src/domain/plan/plan.ts';
+import type { StepKind } from '../../../src/domain/plan/step.ts';
 import { isEnded } from '../../../src/domain/run/run.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { COMMANDS, openingOf, SENT } from './choices.ts';

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { STRATEGIES } from '../../../src/domain/plan/plan.ts';
+import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { NOW } from '../../support/observation.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';

@@ -1,6 +1,6 @@
 /** All are down already, and nothing is stopped. */
 import { namesOf } from '../../diagnose/text.ts';
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import { untouched, warningsOf } from '../shared/effects.ts';
 import { patchEffects } from '../shared/patch-effects.ts';
 import type { PlannerView } from '../shared/view.ts';

@@ -1,5 +1,5 @@
 /** A file that LXD has not taken can always go; the way back to the build of before has the guards of any move. */
-import type { GivenUp } from '../../plan/plan.ts';
+import type { GivenUp } from '../../plan/effects.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardMove } from '../shared/guard-move.ts';
 import { guardCounts, guardLatent } from '../shared/guard-versions.ts';

@@ -1,5 +1,5 @@
 /** Taking a file away that nobody has read changes nothing. */
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import { moveEffects } from '../shared/move-effects.ts';
 import type { PlannerView } from '../shared/view.ts';
 import { requireUndoMove, unconsumed } from './undo.ts';

@@ -1,6 +1,6 @@
 /** What of the earlier run is to be undone: a file that LXD has not taken, or the build that its patch led away from. */
 import { patchMark } from '../../base/ids.ts';
-import type { GivenUp } from '../../plan/plan.ts';
+import type { GivenUp } from '../../plan/effects.ts';
 import { moveTo, type Move, type MoveAnswer } from '../shared/move.ts';
 import { targetWithCount } from '../shared/target-build.ts';
 import type { PlannerView, ReachedMember } from '../shared/view.ts';

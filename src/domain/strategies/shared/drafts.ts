@@ -3,7 +3,7 @@
  * strategies share; the texts that a member runs are made elsewhere from these values.
  */
 import { requireRunId, type RunId } from '../../base/ids.ts';
-import type { PatchParams, StepCall } from '../../plan/plan.ts';
+import type { PatchParams, StepCall } from '../../plan/step.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
 
 export interface StageDraft {

@@ -4,7 +4,7 @@
  * affair: it writes it again within a minute.
  */
 import type { NodeRow } from '../../facts/observation.ts';
-import type { PatchParams } from '../../plan/plan.ts';
+import type { PatchParams } from '../../plan/step.ts';
 import { groupBy } from './builds.ts';
 import { ascending } from './patch.ts';
 import { approvedOrFirst, inPhase, type PlannerView, type ReachedMember } from './view.ts';

@@ -1,7 +1,7 @@
 /** What a person has to know before members are brought to one build. */
 import { failedRefresh } from '../../diagnose/changes.ts';
 import { namesOf } from '../../diagnose/text.ts';
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import { releaseOf } from '../../facts/release.ts';
 import type { Build, LastingSays, OutageSays, RollbackSays, WarningSays } from '../../says/plan.ts';
 import { homeTrack, isAstray } from './builds.ts';

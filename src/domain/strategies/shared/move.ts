@@ -3,7 +3,7 @@
  * own row when it starts; before the upstream fix it can do so only when no other row is above it (lxd-facts §0, 10; §1).
  */
 import type { NodeRow } from '../../facts/observation.ts';
-import type { PatchParams } from '../../plan/plan.ts';
+import type { PatchParams } from '../../plan/step.ts';
 import type { TargetSays } from '../../says/refusals/index.ts';
 import { atSchema, type PlannedTargets } from './targets.ts';
 import { ascending } from './patch.ts';

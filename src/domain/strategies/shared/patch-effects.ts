@@ -1,5 +1,5 @@
 /** What a person has to know of a patch file: which rows it changes, and the way back. */
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import { releaseOf } from '../../facts/release.ts';
 import type { LastingSays, RollbackSays } from '../../says/plan.ts';
 import { isDevmode } from './by-hand.ts';

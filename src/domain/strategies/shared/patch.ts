@@ -2,7 +2,7 @@
  * The guarded statement (recovery rules): every row above the target, by id, only while it holds one of the counts that were read
  * and the schema is the one that was read. The writer adds the deadline. A row that changed meanwhile is left alone.
  */
-import type { PatchParams } from '../../plan/plan.ts';
+import type { PatchParams } from '../../plan/step.ts';
 import { healingInFile } from './healing.ts';
 import type { PlannerView } from './view.ts';
 

@@ -1,6 +1,6 @@
 /** Small makers of refusal reasons, so that every guard reads as one line per condition. */
 import type { MemberName } from '../../base/ids.ts';
-import type { RefusalCode } from '../../plan/plan.ts';
+import type { RefusalCode } from '../../plan/refusal.ts';
 import type { RefusalSays } from '../../says/refusals/index.ts';
 
 export interface Reason {

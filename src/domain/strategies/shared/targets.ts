@@ -1,5 +1,5 @@
 /** What the end of a run is held against: a count and a schema for each member, and the schema of the database. */
-import type { Baseline, MemberTarget } from '../../plan/plan.ts';
+import type { Baseline, MemberTarget } from '../../plan/baseline.ts';
 import type { PlannerView } from './view.ts';
 
 export type PlannedTargets = Pick<Baseline, 'targets' | 'databaseSchema'>;

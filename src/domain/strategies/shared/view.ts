@@ -6,16 +6,15 @@ import type { ClusterConfig } from '../../facts/cluster.ts';
 import type { ChosenRows, DaemonPhase, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnose/types.ts';
 import type { RunId } from '../../base/ids.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../facts/observation.ts';
-import type { Plan, StepKind, Strategy, Undo } from '../../plan/plan.ts';
+import type { Undo } from '../../plan/effects.ts';
+import type { StepKind, PlanStage } from '../../plan/step.ts';
 import type { ReleaseTable } from '../../facts/release.ts';
 
-export interface PlanInput {
+export interface StrategyInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
   readonly cluster: Pick<ClusterConfig, 'name' | 'backups'>;
   readonly releases: ReleaseTable;
-  /** Named by the operator, or null: the safest that fits. */
-  readonly strategy: Strategy | null;
   /** The version or revision to go to, for the strategies that take one. */
   readonly to?: string | null;
   /** With `upgrade`: the channel that the members are to follow from then on; null for the one that they follow. */
@@ -28,7 +27,7 @@ export interface PlanInput {
   /** Null for a plan that is only shown. */
   readonly run: RunId | null;
   /** Planned anew at its start: where any of several members would do, the one that was approved stays. */
-  readonly approved?: Plan;
+  readonly approved?: { readonly stages: readonly PlanStage[] };
 }
 
 interface PlannedMember extends MemberAssessment {
@@ -49,7 +48,7 @@ interface CommonBinary {
 }
 
 export interface PlannerView {
-  readonly input: PlanInput;
+  readonly input: StrategyInput;
   readonly members: readonly PlannedMember[];
   readonly reached: readonly ReachedMember[];
   readonly rows: ChosenRows | null;
@@ -58,7 +57,7 @@ export interface PlannerView {
   readonly stale: readonly NodeRow[];
 }
 
-export function viewOf(input: PlanInput): PlannerView {
+export function viewOf(input: StrategyInput): PlannerView {
   const members = input.diagnosis.members.map((assessment) => join(input, assessment));
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
@@ -113,7 +112,7 @@ function staleRows(rows: ChosenRows | null, binary: CommonBinary | null): readon
   );
 }
 
-function join(input: PlanInput, assessment: MemberAssessment): PlannedMember {
+function join(input: StrategyInput, assessment: MemberAssessment): PlannedMember {
   const seen = input.observation.members.find((one) => one.member === assessment.member);
   return { ...assessment, facts: assessment.reachable ? (seen?.facts ?? null) : null };
 }

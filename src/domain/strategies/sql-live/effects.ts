@@ -1,6 +1,6 @@
 /** What a person has to know of `sql-live` before approving. */
 import { namesOf } from '../../diagnose/text.ts';
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import type { OutageSays, WarningSays } from '../../says/plan.ts';
 import { untouched, warningsOf } from '../shared/effects.ts';
 import { livingAfterSql, requireWriter, wrongRows } from '../shared/live-rows.ts';

@@ -1,5 +1,5 @@
 /** Who comes back by the corrected rows, and with what. */
-import type { MemberTarget } from '../../plan/plan.ts';
+import type { MemberTarget } from '../../plan/baseline.ts';
 import { atSchema, type PlannedTargets } from '../shared/targets.ts';
 import { livingAfterSql, wrongRows } from '../shared/live-rows.ts';
 import type { PlannerView } from '../shared/view.ts';

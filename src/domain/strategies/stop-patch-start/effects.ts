@@ -1,6 +1,6 @@
 /** Whoever serves is without an API for a while, and with `--instances stop` without instances. */
 import { namesOf } from '../../diagnose/text.ts';
-import type { PlanEffects } from '../../plan/plan.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
 import type { InstancesSays } from '../../says/plan.ts';
 import { runningOn, warningsOf } from '../shared/effects.ts';
 import { patchEffects } from '../shared/patch-effects.ts';

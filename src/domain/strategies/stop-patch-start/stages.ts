@@ -1,5 +1,5 @@
 /** All are stopped, all get the file, all start together. */
-import type { StepCall } from '../../plan/plan.ts';
+import type { StepCall } from '../../plan/step.ts';
 import {
   awaitConsumed,
   awaitReady,

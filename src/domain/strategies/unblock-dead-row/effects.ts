@@ -1,6 +1,6 @@
 /** What a person has to know before a dead member's row is changed: above all what has to become of that member afterwards. */
 import { namesOf } from '../../diagnose/text.ts';
-import type { GivenUp, PlanEffects } from '../../plan/plan.ts';
+import type { GivenUp, PlanEffects } from '../../plan/effects.ts';
 import { runningOn, warningsOf } from '../shared/effects.ts';
 import { healingOf } from '../shared/healing.ts';
 import type { PlannerView } from '../shared/view.ts';

@@ -8,6 +8,7 @@ import { stages } from './stages.ts';
 
 export const unblockDeadRow: StrategyRules = {
   against,
+  isBreakGlass: true,
   stages,
   targets: (view) => equalTargets(deadRowView(view)),
   effects,

@@ -3,7 +3,7 @@
  * fail and go while another one's transaction is under way. The file may be taken at different moments; the guard makes all but the
  * first do nothing.
  */
-import type { PatchParams } from '../../plan/plan.ts';
+import type { PatchParams } from '../../plan/step.ts';
 import {
   awaitConsumed,
   awaitReady,

@@ -3,7 +3,7 @@
  * for an answer comes last, so that nobody waits for a download that a known reason makes useless.
  */
 import { trackOf } from '../../facts/release.ts';
-import type { RefusalCode } from '../../plan/plan.ts';
+import type { RefusalCode } from '../../plan/refusal.ts';
 import { guardFindings } from '../shared/guard-findings.ts';
 import { guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';

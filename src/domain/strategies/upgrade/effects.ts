@@ -1,6 +1,6 @@
 /** What a person has to know before an upgrade. */
 import { namesOf } from '../../diagnose/text.ts';
-import type { PlanEffects, UpgradeFacts } from '../../plan/plan.ts';
+import type { PlanEffects, UpgradeFacts } from '../../plan/effects.ts';
 import type { LastingSays } from '../../says/plan.ts';
 import { warningsOf, runningOn } from '../shared/effects.ts';
 import { heldByChange, type Move } from '../shared/move.ts';
