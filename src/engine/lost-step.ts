@@ -5,7 +5,7 @@ import { VERBS } from '../lxd/verbs/index.ts';
 import { execLimitMs, sendLook } from './send.ts';
 import type { RunContext } from './context.ts';
 import type { LookVerdict } from './deps.ts';
-import { type Step, recordOf } from '../domain/run/steps.ts';
+import type { Step } from '../domain/run/steps.ts';
 import { recordOutcome } from './step-record.ts';
 
 const LOOK_TRIES = 3;
@@ -25,8 +25,7 @@ interface Lost {
  * `not-done` is conclusive; `unknown` waits for a person. A step that only reads may run twice at the same time, so its first look
  * decides; one that a second sending joins is watched until a look tells.
  */
-export async function settleLost(context: RunContext, run: Run, step: Step): Promise<Lost> {
-  const record = recordOf(run, step);
+export async function settleLost(context: RunContext, run: Run, step: Step, record: StepRecord): Promise<Lost> {
   const verdict = (await lookEarly(context, step, record)) ?? (await look(context, step));
   const { kind, note } = verdict;
   if (context.draining.aborted && kind !== 'done') return { kind: 'unknown', run };

@@ -25,12 +25,12 @@ export async function runSteps(context: RunContext, run: Run, steps: readonly Ru
 }
 
 /** What became of it: the state that is recorded. `started` or `pending` only while draining. */
-async function runStep(context: RunContext, run: Run, step: Step): Promise<StepState> {
-  const { state } = recordOf(run, step);
+async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepState> {
+  const { state } = record;
   const told = context.again.delete(step.key);
   if ((state === 'done' || state === 'failed') && !told) return state;
   if (state !== 'started' && state !== 'unknown') return attempt(context, run, step, told);
-  const lost = await settleLost(context, run, step);
+  const lost = await settleLost(context, run, step, record);
   if (lost.kind !== 'not-done' && !(lost.kind === 'unknown' && told)) return lost.kind;
   return attempt(context, lost.run, step, told);
 }
@@ -56,7 +56,7 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
       await context.deps.timers.sleep(RECONNECT_PAUSE_MS, context.draining);
       continue;
     }
-    const lost = await settleLost(context, run, step);
+    const lost = await settleLost(context, run, step, recordOf(run, step));
     if (lost.kind !== 'not-done') return lost.kind;
     run = lost.run;
   }

@@ -3,7 +3,7 @@
  * means nothing. Where the platform can't say, the groups of then count.
  */
 import { z } from 'zod';
-import type { Person } from '../../domain/policy/person.ts';
+import { type Person, principalOf } from '../../domain/policy/person.ts';
 import type { CountSays } from '../../domain/says/access.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { standingOf, whyNotApproved, type Given, type Standing } from '../../domain/policy/standing.ts';
@@ -11,6 +11,8 @@ import type { AppDeps } from './deps.ts';
 import { findCluster } from './clusters.ts';
 import { parseJson } from '../../domain/base/json.ts';
 import { PLATFORM } from './stored.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { identityOf } from '../../domain/policy/policy.ts';
 
 type Needed = Pick<AppDeps, 'store' | 'clusters'> & Partial<Pick<AppDeps, 'chats'>>;
 
@@ -54,4 +56,20 @@ async function personNow({ store, chats }: Needed, run: Run, by: string): Promis
 
 function keyOf({ id }: Run, by: string): string {
   return `giver:${id}:${by}`;
+}
+
+/**
+ * As whom an approval is recorded: the same for all accounts of a person, so that nobody approves twice. One that was recorded before the
+ * accounts were linked keeps its name; one that does not count any more is in nobody's way.
+ */
+export function giverOf(
+  cluster: ClusterConfig,
+  person: Person,
+  counting: Standing['counting'],
+  lapsed: Standing['lapsed'],
+): string {
+  const identity = identityOf(cluster, principalOf(person));
+  const own = counting.find(({ by }) => identityOf(cluster, by) === identity);
+  if (own !== undefined) return own.by;
+  return lapsed.some(({ record }) => record.by === identity) ? principalOf(person) : identity;
 }

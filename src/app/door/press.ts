@@ -19,7 +19,7 @@ import { changeIncident } from '../incident/incidents.ts';
 import { recover, recoverAgain, RECOMMENDED } from '../run/recover.ts';
 import { upgradeAgain } from '../upgrade/upgrade.ts';
 import { findMeaning } from '../run/run-actions.ts';
-import { allRuns, expireOld, findVisible, visibleRuns } from '../run/run-choice.ts';
+import { allRuns, expireOld, findVisible, visibleRuns } from '../run/visible-runs.ts';
 import { lxd, bare } from '../../domain/base/phrase.ts';
 
 interface Pressed {

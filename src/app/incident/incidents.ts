@@ -35,6 +35,9 @@ import { requireCluster } from '../call/clusters.ts';
 import { findPlaceWords } from '../call/card-place.ts';
 import { placesOf } from '../call/places.ts';
 import { lxd, bare } from '../../domain/base/phrase.ts';
+import type { Diagnosis } from '../../domain/diagnose/types.ts';
+import { titleOf } from '../../words/findings/index.ts';
+import { askedForTitle } from '../../words/incidents/opening.ts';
 
 const MOST_LISTED = 50;
 const LONGEST_TITLE = 200;
@@ -176,4 +179,18 @@ async function answer(call: Call, words: string, incident: Incident, place: read
 
 function cut(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+}
+
+/** As bad as the worst that was found, and called by it. */
+export function openingFor({ findings }: Diagnosis): Opening {
+  const [worst] = findings;
+  const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
+  const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
+  const because = { findings: causes.map(({ kind }) => kind), since: null };
+  return {
+    title: worst === undefined ? askedForTitle() : titleOf(worst),
+    severity,
+    origin: 'recover',
+    because,
+  };
 }

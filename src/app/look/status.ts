@@ -1,7 +1,8 @@
 /** `status` and `explain`: look at clusters and say how they stand. */
 import { explanationData, explanationMessage, THREAD_DEPTH, WHOLE_DEPTH } from '../../chat/views/explanation.ts';
 import type { Message } from '../../chat/message.ts';
-import { pastMessage, statusData, statusMessage } from '../../chat/views/status.ts';
+import { pastMessage } from '../../chat/views/past.ts';
+import { statusData, statusMessage } from '../../chat/views/status.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import { historyOf } from '../../domain/watch/history.ts';
 import type { Call } from '../call/call.ts';

@@ -2,41 +2,35 @@
  * `recover`: a fresh look, then a plan or a refusal; a plan is drafted in one commit with its approval card and its buttons. Runs
  * nothing: that takes an approval.
  */
-import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { requireRunId } from '../../domain/base/ids.ts';
-import { digest } from '../../domain/base/digest.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
 import { diagnose } from '../../domain/diagnose/index.ts';
-import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import { describePerson } from '../../domain/policy/person.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
-import type { CompiledStep, Run } from '../../domain/run/run.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { holdersOf, withoutHolders, type TakenOver } from '../../domain/plan/take-over.ts';
 import { PATIENCE_MS } from '../../engine/look-again.ts';
 import { VERBS } from '../../lxd/verbs/index.ts';
 import { notDone } from '../../words/answers/not-done.ts';
 import { needsRollbackWords } from '../../words/answers/undo.ts';
-import { titleOf } from '../../words/findings/index.ts';
-import { askedForTitle } from '../../words/incidents/opening.ts';
 import { plannedInWords } from '../../words/planned.ts';
 import { refuse, renderRefusal } from '../call/answer.ts';
 import { refusalOf, refusedRole } from '../call/authorise.ts';
-import { approvalTerms } from './approval-terms.ts';
-import { type Accepted, compilePlan, draft, heldBy } from './draft.ts';
+import { compilePlan, draft, heldBy } from './draft.ts';
 import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { entryBy } from '../call/entries.ts';
-import type { Opening } from '../incident/incidents.ts';
 import { lookAt, type Look } from '../look/look.ts';
 import { findRecommendation } from './recommendation.ts';
 import { ok } from '../../domain/base/result.ts';
-import { expireOld } from './run-choice.ts';
+import { expireOld } from './visible-runs.ts';
 import { startTimeOf } from './start-time.ts';
 import { findUndo } from './undo.ts';
 import { lxd } from '../../domain/base/phrase.ts';
+import { showDryRun } from './dry-run.ts';
+import { openingFor } from '../incident/incidents.ts';
 
 export interface RecoverRequest {
   readonly strategy: Strategy | null;
@@ -85,12 +79,8 @@ export async function recoverAgain(call: Call, { id, cluster, strategy, plan, re
 export async function recover(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
   const { deps } = call;
   const title = notDone('recover', cluster.name);
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, title, role);
-  await expireOld(call);
-  const holder = request.dryRun ? null : await deps.store.findActiveRun(cluster.name);
-  if (holder !== null) return refuse(call, title, heldBy(cluster, holder));
-  if (request.of !== null && request.strategy !== 'rollback') return refuse(call, title, needsRollback(cluster));
+  const refusal = await refusalBeforeLook(call, cluster, request);
+  if (refusal !== null) return refuse(call, title, refusal);
   const undo = request.of === null ? ok(null) : await findUndo(call, cluster, request.of);
   if (!undo.ok) {
     await call.tell(undo.error);
@@ -128,9 +118,9 @@ export async function recover(call: Call, cluster: ClusterConfig, request: Recov
   };
   const planned = { ...answer, plan };
   const compiled = compilePlan(planned.plan);
-  if (request.dryRun) return showDryRun(call, cluster, planned, compiled, request, look.answer);
+  if (request.dryRun) return showDryRun(call, cluster, planned, compiled, request.reason, look.answer);
   await look.leave();
-  const incident = incidentOf(look.diagnosis);
+  const incident = openingFor(look.diagnosis);
   await draft(call, cluster, { run, planned, compiled, reason: request.reason, incident, refusedAs: title });
 }
 
@@ -148,9 +138,7 @@ async function seenFor(
   return { observation: after, diagnosis: diagnose(after, deps.releases), holders };
 }
 
-type Answer = Look['answer'];
-
-async function refusePlan(call: Call, cluster: ClusterConfig, refusal: Refusal, answer: Answer): Promise<void> {
+async function refusePlan(call: Call, cluster: ClusterConfig, refusal: Refusal, answer: Look['answer']): Promise<void> {
   const says = { code: 'plan-refused', reasons: refusal.reasons.map(({ code }) => code) } as const;
   await call.deps.store.appendTimeline(
     [entryBy(call, 'plan-refused', { cluster: cluster.name, run: null }, says)],
@@ -159,48 +147,14 @@ async function refusePlan(call: Call, cluster: ClusterConfig, refusal: Refusal, 
   await answer(renderRefusal(notDone('recover', cluster.name), refusal));
 }
 
-async function showDryRun(
-  call: Call,
-  cluster: ClusterConfig,
-  planned: Accepted,
-  compiled: readonly CompiledStep[],
-  request: RecoverRequest,
-  answer: Answer,
-): Promise<void> {
-  const view = {
-    run: null,
-    plan: planned.plan,
-    compiled,
-    digest: digest(planned.plan, compiled),
-    expiresAt: null,
-    recommended: planned.recommended,
-    alternatives: planned.alternatives,
-    requestedBy: describePerson(call.person),
-    reason: request.reason,
-    approvals: [],
-    ...approvalTerms(cluster, planned.plan),
-    now: call.deps.clock.nowMs(),
-    actions: [],
-  };
-  const root = await answer({ message: planMessage(view), data: planData(view) });
-  await call.post({ message: planDetailMessage(view), data: null }, call.address.thread ?? root);
-}
-
-/** As bad as the worst that was found, and called by it. */
-function incidentOf({ findings }: Diagnosis): Opening {
-  const [worst] = findings;
-  const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
-  const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
-  const because = { findings: causes.map(({ kind }) => kind), since: null };
-  return {
-    title: worst === undefined ? askedForTitle() : titleOf(worst),
-    severity,
-    origin: 'recover',
-    because,
-  };
-}
-
-function needsRollback(cluster: ClusterConfig): Refusal {
+/** What speaks against the request before any member is asked. */
+async function refusalBeforeLook(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<Refusal | null> {
+  const role = refusedRole(call.person, 'operate', cluster);
+  if (role !== null) return role;
+  await expireOld(call);
+  const holder = request.dryRun ? null : await call.deps.store.findActiveRun(cluster.name);
+  if (holder !== null) return heldBy(cluster, holder);
+  if (request.of === null || request.strategy === 'rollback') return null;
   const reason = { code: 'strategy-not-available', text: needsRollbackWords() } as const;
   return refusalOf(cluster, [reason], lxd('help recover'));
 }

@@ -1,8 +1,4 @@
-/**
- * Which run a command is about: the one whose id begins so, or without an id the only one that fits. Runs of clusters that the
- * person may not view don't exist for them.
- */
-import { RUN_ID_PATTERN, type RunId } from '../../domain/base/ids.ts';
+/** Which run a command is about: the one whose id begins so, or without an id the only one that fits. */
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/base/result.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
@@ -26,6 +22,7 @@ import type { Call } from '../call/call.ts';
 import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, withoutMarks } from '../line/name-word.ts';
 import { suggest } from '../line/suggest.ts';
 import { bare } from '../../domain/base/phrase.ts';
+import { expireOld, findVisible, visibleRuns, allRuns } from './visible-runs.ts';
 
 /** What a command is about, and its free text without the id that stood in it. */
 export interface RunAndWords {
@@ -42,29 +39,16 @@ export interface RunQuestion {
   readonly command: string;
 }
 
-/** Closed approvals first, so that nobody approves a run whose time is over. */
-export async function expireOld(call: Call): Promise<void> {
-  const { store, clock, outbox } = call.deps;
-  const expired = await store.expireRuns(clock.nowMs());
-  if (expired.length > 0) outbox.kick();
-}
-
 export async function chooseRun(call: Call, question: RunQuestion): Promise<Result<Run, Rendered>> {
   await expireOld(call);
   if (question.id === null) return onlyOneThatFits(call, await visibleRuns(call), question, null);
-  const exact = await findVisible(call, question.id);
-  return exact === null ? byPrefix(await allRuns(call), question.id, question.command) : ok(exact);
+  return runById(call, question.id, question.command);
 }
 
-function isRunId(text: string): text is RunId {
-  return RUN_ID_PATTERN.test(text);
-}
-
-/** What buttons and whole ids name. */
-export async function findVisible(call: Call, id: string): Promise<Run | null> {
-  const run = isRunId(id) ? await call.deps.store.findRun(id) : null;
-  const clusters = visibleClusters(call.person, call.deps.clusters);
-  return clusters.some(({ name }) => name === run?.cluster) ? run : null;
+/** `id`: whole, or its beginning. */
+export async function runById(call: Call, id: string, command: string): Promise<Result<Run, Rendered>> {
+  const exact = await findVisible(call, id);
+  return exact === null ? byPrefix(await allRuns(call), id, command) : ok(exact);
 }
 
 /**
@@ -133,25 +117,6 @@ export async function chooseRunToWaitFor(call: Call, id: string | null): Promise
   const runs = await visibleRuns(call);
   const newest = runs[0];
   return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
-}
-
-/** Of each cluster. One that waits or is under way is among them: there can be no newer one but such as never began. */
-export const MOST_RECENT = 50;
-
-/** The newest first, of the clusters that the person may view. Each run is read whole, and years of them block everybody else. */
-export async function visibleRuns(call: Call): Promise<readonly Run[]> {
-  const clusters = visibleClusters(call.person, call.deps.clusters);
-  const runs = await Promise.all(
-    clusters.map(({ name }) => call.deps.store.listRuns({ cluster: name, limit: MOST_RECENT })),
-  );
-  return runs.flat().toSorted((a, b) => b.createdAt - a.createdAt);
-}
-
-/** For the beginning of an id, and for a button of years ago: it may be any run. */
-export async function allRuns(call: Call): Promise<readonly Run[]> {
-  const visible = new Set(visibleClusters(call.person, call.deps.clusters).map((cluster) => cluster.name));
-  const runs = await call.deps.store.listRuns({});
-  return runs.filter((run) => visible.has(run.cluster));
 }
 
 function byPrefix(runs: readonly Run[], id: string, command: string): Result<Run, Rendered> {

@@ -4,7 +4,8 @@ import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
 import type { Call } from '../call/call.ts';
 import { planViewOf } from './present.ts';
-import { chooseRun, expireOld, MOST_RECENT, visibleRuns } from './run-choice.ts';
+import { chooseRun } from './run-choice.ts';
+import { expireOld, MOST_RECENT, visibleRuns } from './visible-runs.ts';
 import { prunedKey } from '../../engine/prune.ts';
 import type { Rendered } from '../../ports/chat.ts';
 

@@ -10,13 +10,13 @@ import { type NoUndo, noUndoWords } from '../../words/answers/undo.ts';
 import { renderRefusal } from '../call/answer.ts';
 import { refusalOf } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
-import { chooseRun } from './run-choice.ts';
 import { lxd } from '../../domain/base/phrase.ts';
+import { runById } from './run-choice.ts';
 
 const UNDONE = statesBefore('rolled-back');
 
 export async function findUndo(call: Call, cluster: ClusterConfig, of: string): Promise<Result<Undo, Rendered>> {
-  const chosen = await chooseRun(call, { id: of, fits: UNDONE, command: 'runs' });
+  const chosen = await runById(call, of, 'runs');
   if (!chosen.ok) return chosen;
   const run = chosen.value;
   const why = whyNot(run, cluster);

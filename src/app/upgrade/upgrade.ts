@@ -27,7 +27,7 @@ import { requireCluster } from '../call/clusters.ts';
 import { entryBy } from '../call/entries.ts';
 import { lookAt, type Look } from '../look/look.ts';
 import { compilePlan, draft, heldBy } from '../run/draft.ts';
-import { expireOld } from '../run/run-choice.ts';
+import { expireOld } from '../run/visible-runs.ts';
 import { keepCard, keepStaged, tidyStaged, whileStaging } from '../run/staged.ts';
 import { startTimeOf } from '../run/start-time.ts';
 import type { UpgradeTarget } from './choose-revision.ts';

@@ -6,20 +6,16 @@ import type { StatusData } from '../../domain/data.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnose/types.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { releaseOf } from '../../domain/facts/release.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
-import type { History } from '../../domain/watch/history.ts';
 import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
 import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
 import { shortened, plural } from '../../words/grammar.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
+import { clockTime, isoTime } from '../../words/cards/values.ts';
 import { describeDuration } from '../../words/spans.ts';
 import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
-import { historyBlocks } from './history.ts';
 import { memberRows } from './members.ts';
-import { earlierWords, STATUS_CARD, askingWords } from '../../words/cards/status.ts';
+import { STATUS_CARD, askingWords } from '../../words/cards/status.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -130,43 +126,6 @@ function rowsOf({ members }: Diagnosis): readonly Block[] {
   const rows = memberRows(members);
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
-}
-
-/** Of the asked span; the timeline has them all. */
-const MOST_ENTRIES = 30;
-const LONGEST_ENTRY = 160;
-
-export interface PastView {
-  readonly cluster: string;
-  /** The span that was asked for. */
-  readonly ms: number;
-  readonly entries: readonly TimelineEntry[];
-  readonly history: History;
-}
-
-/** In the thread of the card: what the timeline holds of that span. */
-export function pastMessage({ cluster, ms, entries, history }: PastView): Message {
-  const title = `${cluster}: the last ${describeDuration(ms)}`;
-  return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...entryBlocks(cluster, entries)]);
-}
-
-/** By when they happened. Who changed revision stands above already. */
-function entryBlocks(cluster: string, entries: readonly TimelineEntry[]): readonly Block[] {
-  const listed = orderTimeline(entries).filter(({ entry }) => entry.kind !== 'revision-changed');
-  if (listed.length === 0) return [note(STATUS_CARD.nothingElse())];
-  const left = listed.length - MOST_ENTRIES;
-  return [
-    table(
-      ['when', 'what'],
-      listed.slice(-MOST_ENTRIES).map(({ entry }) => [shortTime(entry.happenedAt), cut(entry.text)]),
-    ),
-    ...(left > 0 ? [note(earlierWords(left, cluster))] : []),
-  ];
-}
-
-/** The timeline has the whole of it. */
-function cut(words: string): string {
-  return words.length > LONGEST_ENTRY ? `${words.slice(0, LONGEST_ENTRY - 1).toWellFormed()}…` : words;
 }
 
 /** What is the same on all of them, and how fresh it is. */

@@ -4,8 +4,7 @@
  * (lxd-facts §6), so the release table comes last, and whoever uses the number can see where it came from.
  */
 import type { BinaryFacts, MemberFacts, MemberObservation } from '../facts/observation.ts';
-import { newestLine } from './log.ts';
-import { findRelease, type Release, type ReleaseTable, trackOf } from '../facts/release.ts';
+import { findRelease, type ReleaseTable } from '../facts/release.ts';
 import type { CountSource, InstalledCount, RunningCount } from './types.ts';
 
 interface Claim {
@@ -68,30 +67,6 @@ export function runsInstalled(facts: MemberFacts): boolean | null {
   const revision = revisionOfPath(exe);
   if (revision === null || facts.snap === null) return null;
   return revision === facts.snap.revision;
-}
-
-/**
- * Whether that binary waits instead of failing (canonical/lxd#15314); null when it can't be told. Its own log is believed first: the
- * line about members that align their versions is only in releases with the fix.
- */
-export function hasFix(facts: MemberFacts, installed: InstalledCount | null, releases: ReleaseTable): boolean | null {
-  if (newestLine(facts, ['misaligned_wait_new']) !== null && runsInstalled(facts) !== false) return true;
-  const labelled = facts.snap === null ? null : findRelease(releases, facts.snap.version);
-  if (labelled === null) return facts.snap === null ? null : (trackOf(releases, facts.snap.version)?.hasFix ?? null);
-  if (installed === null || installed.extensions === labelled.extensions) return labelled.hasFix;
-  return agreedFix(releases.releases.filter((one) => one.series === labelled.series && matches(one, installed)));
-}
-
-/** What releases of one count say of the fix, when they agree. */
-export function agreedFix(candidates: readonly Release[]): boolean | null {
-  const first = candidates[0];
-  if (first === undefined) return null;
-  return candidates.every((one) => one.hasFix === first.hasFix) ? first.hasFix : null;
-}
-
-function matches(release: Release, installed: InstalledCount): boolean {
-  if (release.extensions !== installed.extensions) return false;
-  return installed.schema === null || release.schema === installed.schema;
 }
 
 function claimOfBinary(facts: MemberFacts): Claim | null {

@@ -3,11 +3,10 @@
  * each; this one only gathers, sorts, and says `in-step` when no rule had anything to say.
  */
 import { traitsOf } from '../finding/finding-kinds.ts';
-import { type Finding, findingOf, sortFindings } from '../finding/finding.ts';
+import { type Finding, sortFindings } from '../finding/finding.ts';
 import type { ClusterObservation } from '../facts/observation.ts';
 import type { ReleaseTable } from '../facts/release.ts';
 import { withOpenWays } from '../planner/way-past.ts';
-import { commandTo } from '../finding/way.ts';
 import { changeRules } from './changes.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
@@ -26,10 +25,10 @@ import { schemaRules } from './schema.ts';
 import { currentFatal, type MemberView, type Situation, situationOf } from './situation.ts';
 import { snapRules } from './snap.ts';
 import { staleRules } from './stale.ts';
-import { binaryEvidence, buildOf, namesOf, rowEvidence } from './text.ts';
-import { askCommand } from './target.ts';
+import { namesOf } from './text.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { unexplainedDown } from './unexplained.ts';
+import { inStep, besidesInStep } from './in-step.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -81,34 +80,6 @@ function explainedBy(situation: Situation, found: readonly Finding[]): ReadonlyS
     found.flatMap(({ kind, members, covers = [] }) =>
       traitsOf(kind).role !== 'story' ? covers : [...members, ...covers.filter((one) => held.includes(one))],
     ),
-  );
-}
-
-/** The card of a healthy cluster says so in every title. */
-function besidesInStep(findings: readonly Finding[]): readonly Finding[] {
-  if (findings.some(({ kind, severity }) => severity !== 'info' || kind === 'in-step')) return findings;
-  return findings.map((finding) => ({ ...finding, besides: 'in-step' }));
-}
-
-function inStep(situation: Situation): Finding {
-  const [first] = situation.members;
-  if (first === undefined) return nobodyConfigured(situation);
-  return findingOf(
-    // No rule had anything to say: whatever the first one has, the others have too.
-    { kind: 'in-step', members: namesOf(situation.members), says: { runs: buildOf(first) } },
-    {
-      severity: 'info',
-      evidence: [...situation.members.map(binaryEvidence), ...rowEvidence(situation)],
-      command: askCommand(situation),
-    },
-  );
-}
-
-/** Not reachable through a checked configuration; still an answer. */
-function nobodyConfigured(situation: Situation): Finding {
-  return findingOf(
-    { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
-    { severity: 'warning', evidence: [], command: commandTo('status', situation.cluster) },
   );
 }
 

@@ -12,7 +12,8 @@ import {
   type NodeRow,
 } from '../facts/observation.ts';
 import type { ReleaseTable } from '../facts/release.ts';
-import { hasFix, installedCount, runningCount } from './binary.ts';
+import { hasFix } from './fix.ts';
+import { installedCount, runningCount } from './binary.ts';
 import { isRecent, newestFatal, newestTrouble } from './log.ts';
 import { daemonPhase } from './phase.ts';
 import { chooseRows } from './rows.ts';

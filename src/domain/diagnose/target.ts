@@ -6,7 +6,7 @@ import type { BinaryFacts } from '../facts/observation.ts';
 import { findRelease, presentSeries, type Release, type ReleaseTable, releaseOf } from '../facts/release.ts';
 import type { CheckReason } from '../says/move-verdict.ts';
 import type { WayCommand } from '../finding/way.ts';
-import { agreedFix } from './binary.ts';
+import { agreedFix } from './fix.ts';
 import type { MemberView, ReachedView, Situation } from './situation.ts';
 
 export interface MoveTarget {

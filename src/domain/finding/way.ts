@@ -27,15 +27,6 @@ export function commandTo(
   return { name, cluster, options };
 }
 
-export function wayTo(
-  act: string,
-  name: CommandName,
-  cluster: ClusterName | null = null,
-  options: WayCommand['options'] = {},
-): Way {
-  return { act, command: { name, cluster, options } };
-}
-
 /** `recover prod --dry-run`, as it is typed after `/lxd`. */
 export function commandWords({ name, cluster, options }: WayCommand): string {
   const words = Object.entries(options).flatMap(([key, value]) =>

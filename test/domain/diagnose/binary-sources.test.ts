@@ -1,6 +1,7 @@
 /** Where the numbers of a member come from when some sources are silent or contradict each other. */
 import { describe, expect, test } from 'vitest';
-import { agreedFix, hasFix, installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
+import { agreedFix, hasFix } from '../../../src/domain/diagnose/fix.ts';
+import { installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnose/types.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/facts/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/facts/release.ts';

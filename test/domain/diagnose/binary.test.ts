@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hasFix, installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
+import { hasFix } from '../../../src/domain/diagnose/fix.ts';
+import { installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnose/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnose/types.ts';
 import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';

@@ -11,7 +11,7 @@ import type {
 import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
-import { wayTo } from '../../../src/domain/finding/way.ts';
+import { commandTo } from '../../../src/domain/finding/way.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const STOPPING: UnitFacts = {
@@ -143,7 +143,10 @@ describe('a card', () => {
     expect(findingOf({ members: three({}) }, 'in-step')).toMatchObject({
       severity: 'info',
       title: 'All 3 members run 5.0.2 (318 API extensions), as recorded',
-      way: wayTo('Before the next refresh ask what it would do', 'check', 'prod', { to: '5.0.5' }),
+      way: {
+        act: 'Before the next refresh ask what it would do',
+        command: commandTo('check', 'prod', { to: '5.0.5' }),
+      },
     });
     expect(findingOf({ members: [{ name: 'm1' }] }, 'in-step').title).toBe(
       'The only member runs 5.0.2 (318 API extensions), as recorded',
@@ -162,7 +165,7 @@ describe('a card', () => {
         cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
         evidence: [],
         extensionsMissing: [],
-        way: wayTo('Add members to the configuration, then', 'status', 'prod'),
+        way: { act: 'Add members to the configuration, then', command: commandTo('status', 'prod') },
       },
     ]);
   });

@@ -2,7 +2,7 @@
  * The build that all members are to have: the highest one that a member has, or the one that was asked for by version or revision.
  * Its count is measured on a member and its revision known per architecture; anything else is a reason, never a guess.
  */
-import { agreedFix } from '../../diagnose/binary.ts';
+import { agreedFix } from '../../diagnose/fix.ts';
 import { findRelease, presentSeries, releaseOf, type Release } from '../../facts/release.ts';
 import type { TargetSays } from '../../says/refusals/index.ts';
 import { homeTrack, isAstray } from './builds.ts';
