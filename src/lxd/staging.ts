@@ -54,7 +54,8 @@ check_room() {
   [ -d "$snaps" ] || mkdir -p "$snaps"
   if [ "$(stat -c %d "$folder")" = "$(stat -c %d "$snaps")" ]; then here=$((here + beside)) beside=0; fi
   free_at "$folder"
-  [ "$free" -gt $((here + ${String(RESERVE)})) ] || refused reason=disk-low place=lockstep need=$here free=$free
+  need=$((here + ${String(RESERVE)}))
+  [ "$free" -gt "$need" ] || refused reason=disk-low place=lockstep need=$need free=$free
   free_at "$snaps"
   [ "$free" -gt "$beside" ] || refused reason=disk-low place=snapd need=$beside free=$free
 }

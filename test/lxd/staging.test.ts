@@ -219,6 +219,18 @@ if [ -s "$out" ]; then tail -c +6 "$LOCKSTEP_ROOT/store" >>"$out"; else head -c 
     expect(downloads(root)).toEqual([]);
   });
 
+  test('the room that a refusal asks for is enough', () => {
+    const root = member();
+    const leave = (bytes) =>
+      root.standIn(
+        'stat',
+        `#!/bin/sh\ncase "$*" in *"%a %S"*) echo ${bytes} 1 ;; *) exec /usr/bin/stat "$@" ;; esac\n`,
+      );
+    leave(10);
+    leave(Number(stage(root).values.need) + 1);
+    expect(stage(root).status).toBe('done');
+  });
+
   test('has a limit of its own on the member', () => {
     expect(stageText({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_S} sh`);
     expect(stageText({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');

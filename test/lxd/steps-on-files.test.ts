@@ -206,6 +206,15 @@ describe('the backup', () => {
     root.standIn('stat', '#!/bin/sh\nif [ "$1" = -f ]; then echo 10 4096; else exec /usr/bin/stat "$@"; fi\n');
     expect(runStep(root, BACK_UP)).toMatchObject({ status: 'refused', values: { reason: 'disk-low', free: '40960' } });
   });
+
+  test('the room that a refusal asks for is enough', () => {
+    const root = members.stopped();
+    const leave = (bytes) =>
+      root.standIn('stat', `#!/bin/sh\nif [ "$1" = -f ]; then echo ${bytes} 1; else exec /usr/bin/stat "$@"; fi\n`);
+    leave(10);
+    leave(Number(runStep(root, BACK_UP).values.need) + 1);
+    expect(runStep(root, BACK_UP).status).toBe('done');
+  });
 });
 
 describe('the hold', () => {

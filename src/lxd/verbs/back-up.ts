@@ -64,7 +64,8 @@ used=$(du -sb "$D") || failed reason=size
 used=\${used%%[!0-9]*}
 free=$(stat -f -c '%a %S' "$folder") || failed reason=free
 free=$((\${free% *} * \${free#* }))
-[ "$free" -gt $((used + ${String(RESERVE)})) ] || refused reason=disk-low need=$used free=$free
+need=$((used + ${String(RESERVE)}))
+[ "$free" -gt "$need" ] || refused reason=disk-low need=$need free=$free
 draft="$folder/.database.tgz"
 listing() { (cd "$L" && ls -lAR --time-style=+%s.%N database); }
 tries=0 same=no
