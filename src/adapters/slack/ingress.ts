@@ -4,9 +4,10 @@
  */
 import { unescapeInput } from './escape.ts';
 import { readButton, type PressedButton } from './buttons.ts';
-import { recordOf, stringOf, type Json } from './json.ts';
+import type { Json } from './json.ts';
 import { wordsOfMessage } from './note.ts';
 import type { SlackUser } from './people.ts';
+import { CLICK, COMMAND, HOME_OPENED, MENTION, SHORTCUT, SUBMISSION } from './payloads.ts';
 
 interface Happened {
   readonly deliveryId: string;
@@ -28,21 +29,18 @@ export interface Typed extends Interactive {
   readonly line: string;
 }
 
-/** https://docs.slack.dev/interactivity/implementing-slash-commands#app_command_handling */
 export function readCommand(body: unknown): Typed | null {
-  const id = stringOf(body, 'user_id');
-  const channel = stringOf(body, 'channel_id');
-  const triggerId = stringOf(body, 'trigger_id');
-  if (id === null || channel === null || triggerId === null) return null;
+  const { data } = COMMAND.safeParse(body);
+  if (data === undefined) return null;
   return {
-    deliveryId: `slack:command:${triggerId}`,
-    user: { id, name: stringOf(body, 'user_name'), team: stringOf(body, 'team_id') },
-    channel,
+    deliveryId: `slack:command:${data.trigger_id}`,
+    user: { id: data.user_id, name: data.user_name, team: data.team_id },
+    channel: data.channel_id,
     thread: null,
     isInThread: false,
-    triggerId,
-    responseUrl: stringOf(body, 'response_url'),
-    line: orHelp(unescapeInput(stringOf(body, 'text') ?? '')),
+    triggerId: data.trigger_id,
+    responseUrl: data.response_url,
+    line: orHelp(unescapeInput(data.text ?? '')),
   };
 }
 
@@ -50,23 +48,20 @@ export interface Mentioned extends Happened {
   readonly line: string;
 }
 
-/** https://docs.slack.dev/reference/events/app_mention. A mention in the channel is answered in that message's thread. */
+/** A mention in the channel is answered in that message's thread. */
 export function readMention(body: unknown, botUser: string | null): Mentioned | null {
-  const event = recordOf(body, 'event');
-  const id = stringOf(event, 'user');
-  const channel = stringOf(event, 'channel');
-  const ts = stringOf(event, 'ts');
-  const eventId = stringOf(body, 'event_id');
-  if (id === null || channel === null || ts === null || eventId === null) return null;
-  if (stringOf(event, 'bot_id') !== null || event['edited'] !== undefined || id === botUser) return null;
+  const { data } = MENTION.safeParse(body);
+  if (data === undefined) return null;
+  const { event } = data;
+  if (event.bot_id !== null || event.edited !== undefined || event.user === botUser) return null;
   return {
     // Slack gives an event that it sends again the same event_id.
-    deliveryId: `slack:event:${eventId}`,
-    user: { id, name: null, team: stringOf(event, 'user_team') ?? stringOf(event, 'team') },
-    channel,
-    thread: stringOf(event, 'thread_ts') ?? ts,
-    isInThread: stringOf(event, 'thread_ts') !== null,
-    line: orHelp(unescapeInput(withoutMention(stringOf(event, 'text') ?? '', botUser))),
+    deliveryId: `slack:event:${data.event_id}`,
+    user: { id: event.user, name: null, team: event.user_team ?? event.team },
+    channel: event.channel,
+    thread: event.thread_ts ?? event.ts,
+    isInThread: event.thread_ts !== null,
+    line: orHelp(unescapeInput(withoutMention(event.text ?? '', botUser))),
   };
 }
 
@@ -87,44 +82,29 @@ export interface Clicked extends Interactive {
   readonly isHome: boolean;
 }
 
-/** https://docs.slack.dev/reference/interaction-payloads/block_actions-payload */
 export function readClick(body: unknown): Clicked | null {
-  const user = recordOf(body, 'user');
-  const id = stringOf(user, 'id');
-  const triggerId = stringOf(body, 'trigger_id');
-  const actions: unknown = recordOf({ body }, 'body')['actions'];
-  const action: unknown = Array.isArray(actions) ? actions[0] : undefined;
-  const actionId = stringOf(action, 'action_id');
-  if (id === null || triggerId === null || actionId === null) return null;
-  const button = readButton(actionId, stringOf(action, 'value') ?? undefined);
+  const { data } = CLICK.safeParse(body);
+  if (data === undefined) return null;
+  const { user, actions, container, message } = data;
+  const button = readButton(actions[0].action_id, actions[0].value ?? undefined);
   if (button === null) return null;
-  const container = recordOf(body, 'container');
-  const channel = stringOf(recordOf(body, 'channel'), 'id') ?? stringOf(container, 'channel_id');
-  const thread = threadOf(recordOf(body, 'message'), container);
+  const channel = data.channel.id ?? container.channel_id;
+  const root = message.thread_ts ?? container.thread_ts;
+  // The root of a thread names itself as its thread: that is the channel.
+  const thread = root === (message.ts ?? container.message_ts) ? null : root;
   return {
-    deliveryId: `slack:action:${triggerId}`,
-    user: userOf(user, id),
+    deliveryId: `slack:action:${data.trigger_id}`,
+    user,
     // A click on the person's own page is answered in the conversation with the app.
-    channel: channel ?? id,
+    channel: channel ?? user.id,
     thread,
     isInThread: thread !== null,
-    triggerId,
-    responseUrl: stringOf(body, 'response_url'),
+    triggerId: data.trigger_id,
+    responseUrl: data.response_url,
     button,
-    messageTs: container['is_ephemeral'] === true ? null : stringOf(container, 'message_ts'),
+    messageTs: container.is_ephemeral ? null : container.message_ts,
     isHome: channel === null,
   };
-}
-
-function userOf(user: Json, id: string): SlackUser {
-  return { id, name: stringOf(user, 'username') ?? stringOf(user, 'name'), team: stringOf(user, 'team_id') };
-}
-
-/** The root of a thread names itself as its thread: that is the channel. */
-function threadOf(message: Json, container: Json): string | null {
-  const thread = stringOf(message, 'thread_ts') ?? stringOf(container, 'thread_ts');
-  const ts = stringOf(message, 'ts') ?? stringOf(container, 'message_ts');
-  return thread === ts ? null : thread;
 }
 
 export interface Noted extends Interactive {
@@ -135,30 +115,22 @@ export interface Noted extends Interactive {
   readonly writtenAt: number;
 }
 
-/** https://docs.slack.dev/reference/interaction-payloads/shortcuts-interaction-payload: the message comes with it. */
 export function readShortcut(body: unknown): Noted | null {
-  const user = recordOf(body, 'user');
-  const message = recordOf(body, 'message');
-  const id = stringOf(user, 'id');
-  const channel = stringOf(recordOf(body, 'channel'), 'id');
-  const triggerId = stringOf(body, 'trigger_id');
-  const ts = stringOf(message, 'ts') ?? stringOf(body, 'message_ts');
-  if (id === null || channel === null || triggerId === null || ts === null) return null;
+  const { data } = SHORTCUT.safeParse(body);
+  if (data === undefined) return null;
+  const { message } = data;
+  const ts = message.ts ?? data.message_ts;
+  if (ts === null) return null;
   return {
-    deliveryId: `slack:shortcut:${triggerId}`,
-    user: userOf(user, id),
-    channel,
-    thread: stringOf(message, 'thread_ts') ?? ts,
-    isInThread: stringOf(message, 'thread_ts') !== null,
-    triggerId,
-    responseUrl: stringOf(body, 'response_url'),
+    deliveryId: `slack:shortcut:${data.trigger_id}`,
+    user: data.user,
+    channel: data.channel.id,
+    thread: message.thread_ts ?? ts,
+    isInThread: message.thread_ts !== null,
+    triggerId: data.trigger_id,
+    responseUrl: data.response_url,
     text: wordsOfMessage(message),
-    author:
-      stringOf(message, 'username') ??
-      stringOf(recordOf(message, 'bot_profile'), 'name') ??
-      stringOf(message, 'user') ??
-      stringOf(message, 'bot_id') ??
-      'unknown',
+    author: message.username ?? message.bot_profile.name ?? message.user ?? message.bot_id ?? 'unknown',
     messageTs: ts,
     writtenAt: timeOf(ts),
   };
@@ -176,23 +148,13 @@ export interface Sent {
   readonly view: Json;
 }
 
-/** https://docs.slack.dev/reference/interaction-payloads/view-interactions-payload */
 export function readSubmission(body: unknown): Sent | null {
-  const user = recordOf(body, 'user');
-  const view = recordOf(body, 'view');
-  const id = stringOf(user, 'id');
-  const viewId = stringOf(view, 'id');
-  if (id === null || viewId === null) return null;
-  return {
-    // One form is sent once: its id stands for it, however often it is delivered.
-    deliveryId: `slack:view:${viewId}`,
-    user: userOf(user, id),
-    view,
-  };
+  const { data } = SUBMISSION.safeParse(body);
+  // One form is sent once: its id stands for it, however often it is delivered.
+  return data === undefined ? null : { deliveryId: `slack:view:${data.view.id}`, ...data };
 }
 
 /** Who opened the app's own page; null for its other tabs. */
 export function readHomeOpened(body: unknown): string | null {
-  const event = recordOf(body, 'event');
-  return event['tab'] === 'home' ? stringOf(event, 'user') : null;
+  return HOME_OPENED.safeParse(body).data?.event.user ?? null;
 }

@@ -1,4 +1,4 @@
-/** Objects of which nothing is known yet: what Slack sends is looked at field by field. */
+/** Single fields out of Slack's answers, and out of the blocks of messages and forms. */
 import { isRecord } from '../../domain/base/json.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
