@@ -5,7 +5,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
-import type { KeepPolicy } from '../config/read-keep.ts';
+import type { KeepPolicy } from '../config/clusters-schema.ts';
 import { OPEN_STATES } from '../domain/run/run.ts';
 import type { Log } from '../ports/system.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';

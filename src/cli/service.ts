@@ -19,7 +19,7 @@ import { absentMessage } from '../chat/views/absent.ts';
 import { platformName } from '../words/cards/answers.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
-import { KEEP_ALL, type KeepPolicy } from '../config/read-keep.ts';
+import { KEEP_ALL, type KeepPolicy } from '../config/clusters-schema.ts';
 import type { Problem } from '../domain/base/problem.ts';
 import { ok, type Result } from '../domain/base/result.ts';
 import type { Run } from '../domain/run/run.ts';

@@ -11,13 +11,13 @@ import { type ConfigFiles, nodeFiles } from './files.ts';
 import { type MetricsAddress, readMetrics } from './metrics.ts';
 import { defaultDataDir, expandPath } from './paths.ts';
 import { type ConfigProblem, sortProblems } from './problem.ts';
-import { type ReadClusters, readClusters } from './read-clusters.ts';
+import { type ReadClusters, readClusters, NO_CLUSTERS } from './read-clusters.ts';
 import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
 import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
 import { type Beside, FILE_FAULTS } from '../words/configuration/files.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
 import { passwordOf, type Proxy, readProxy } from './proxy.ts';
-import { KEEP_ALL, type KeepPolicy } from './read-keep.ts';
+import type { KeepPolicy } from './clusters-schema.ts';
 import { readTokens, type Tokens } from './tokens.ts';
 import {
   checkVariable,
@@ -30,6 +30,7 @@ import {
   type Variables,
 } from './variables.ts';
 import { type DecidingFile, findWriters } from './writers.ts';
+import type { ClusterOutline } from './cluster-outline.ts';
 
 export interface LoadOptions {
   /** The process's own when left out. */
@@ -76,14 +77,14 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
   const variables = withSecretFiles(collectVariables(env, source), around, problems);
   const agentSocket = textOr(env['SSH_AUTH_SOCK'], '') === '' ? null : textOr(env['SSH_AUTH_SOCK'], '');
   const clustersPath = options.clusters === 'none' ? null : findClustersPath(options, variables, home, problems);
-  const { clusters, keep, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
+  const { clusters, outlines, keep, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
   problems.push(...found);
-  const tokens = readTokens(variables, clusters, problems);
+  const tokens = readTokens(variables, outlines, problems);
   const metrics = readMetrics(variables, tokens, problems);
   const proxy = readProxy(env, source, problems);
   if (options.clusters !== 'rehearsal') {
-    problems.push(...findWriters(files, decidingFiles(options, source, clustersPath, clusters)));
-    if (clustersPath !== null) problems.push(...findAsserted(clustersPath.file, clusters, tokens));
+    problems.push(...findWriters(files, decidingFiles(options, source, clustersPath, outlines)));
+    if (clustersPath !== null) problems.push(...findAsserted(clustersPath.file, outlines, tokens));
   }
   const dataDir = findDataDir({ options, variables, home, xdg: env['XDG_STATE_HOME'] }, problems);
   const logLevel = checkVariable(variables, 'LOCKSTEP_LOG_LEVEL', parseLogLevel, problems) ?? 'info';
@@ -109,27 +110,27 @@ function decidingFiles(
   options: LoadOptions,
   source: EnvSource,
   clustersPath: NamedPath | null,
-  clusters: readonly ClusterConfig[],
+  clusters: readonly ClusterOutline[],
 ): readonly DecidingFile[] {
   return [
     ...(clustersPath === null ? [] : [clustersPath]),
     ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
-    ...clusters.map(({ ssh: { knownHostsPath } }) => ({ file: knownHostsPath, path: knownHostsPath })),
+    ...clusters.flatMap(({ knownHostsPath: path }) => (path === null ? [] : [{ file: path, path }])),
   ];
 }
 
 /** Beside a chat that proves who somebody is, a name that is only asserted is the weakest way to an approval. */
-function findAsserted(file: string, clusters: readonly ClusterConfig[], tokens: Tokens): readonly ConfigProblem[] {
+function findAsserted(file: string, clusters: readonly ClusterOutline[], tokens: Tokens): readonly ConfigProblem[] {
   if (tokens.slack === null && tokens.discord === null) return [];
-  const counts = ({ roles, approvals }: ClusterConfig): boolean =>
-    approvals.console && [...roles.approvers, ...approvals.breakGlass].some((name) => /^(?:console:|\*$)/.test(name));
-  return clusters.filter(counts).map(({ name }) => ({
-    severity: 'warning',
-    file,
-    line: null,
-    where: `clusters.${name}.approvals.console`,
-    ...CLUSTER_FAULTS.asserted(),
-  }));
+  return clusters
+    .filter(({ hasConsoleApprover }) => hasConsoleApprover)
+    .map(({ name }) => ({
+      severity: 'warning',
+      file,
+      line: null,
+      where: `clusters.${name}.approvals.console`,
+      ...CLUSTER_FAULTS.asserted(),
+    }));
 }
 
 function textOr(value: string | undefined, fallback: string): string {
@@ -192,7 +193,7 @@ function findClustersPath(
 type Machine = Parameters<typeof readClusters>[1];
 
 function loadClusters(named: NamedPath | null, machine: Machine): ReadClusters {
-  if (named === null) return { clusters: [], keep: KEEP_ALL, problems: [] };
+  if (named === null) return { ...NO_CLUSTERS, problems: [] };
   const read = machine.files.read(named.path);
   if (read.kind === 'text') return readClusters({ ...named, ...read }, machine);
   const stem = named.path.replace(/\.ya?ml$/, '');
@@ -202,8 +203,7 @@ function loadClusters(named: NamedPath | null, machine: Machine): ReadClusters {
       ? FILE_FAULTS.clusters(null, findBeside(machine.files, named.path, others))
       : FILE_FAULTS.clusters(read.reason, null);
   return {
-    clusters: [],
-    keep: KEEP_ALL,
+    ...NO_CLUSTERS,
     problems: [{ severity: 'error', file: named.file, line: null, where: '', ...advice }],
   };
 }

@@ -1,5 +1,5 @@
 /** The credentials of the chat platforms: complete or absent, and in keeping with the channels that the clusters name. */
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { ClusterOutline } from './cluster-outline.ts';
 import type { Advice } from '../words/advice.ts';
 import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
 import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
@@ -34,7 +34,7 @@ export interface Tokens {
 
 export function readTokens(
   variables: Variables,
-  clusters: readonly ClusterConfig[],
+  clusters: readonly ClusterOutline[],
   problems: ConfigProblem[],
 ): Tokens {
   const botToken = checkVariable(variables, 'SLACK_BOT_TOKEN', parseSlackToken('xoxb-'), problems);
@@ -93,7 +93,7 @@ function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
 }
 
 function findUnreachable(
-  cluster: ClusterConfig,
+  cluster: ClusterOutline,
   has: { readonly slack: boolean; readonly discord: boolean },
 ): readonly ConfigProblem[] {
   const platforms = [

@@ -5,6 +5,9 @@ import { err, ok, type Result } from '../domain/base/result.ts';
 import type { Advice } from '../words/advice.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
 import { isInChat } from '../domain/policy/person.ts';
+import type { Weekday } from '../domain/facts/cluster.ts';
+import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/base/ids.ts';
+import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
 
 export interface DurationBounds {
   /** As a person writes them: `1s`, `5m`. */
@@ -106,4 +109,34 @@ export function parseTimeZone(text: string): Result<string, Advice> {
   } catch {
     return err(VALUE_FAULTS.timeZone(text));
   }
+}
+
+export const WEEKDAYS: readonly Weekday[] = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
+
+export function parseWeekday(text: string): Result<Weekday, Advice> {
+  const [, begun] = /^(mon|tue|wed|thu|fri|sat|sun)(?:(?:s|nes|rs|ur)?days?)?$/i.exec(text) ?? [];
+  const day = WEEKDAYS.find((name) => name === begun?.toLowerCase());
+  if (day !== undefined) return ok(day);
+  return err(VALUE_FAULTS.day(text, WEEKDAYS));
+}
+
+export function parseUser(text: string): Result<string, Advice> {
+  if (/^[A-Za-z_][A-Za-z0-9_.@\\-]{0,63}\$?$/.test(text)) return ok(text);
+  return err(VALUE_FAULTS.user(text));
+}
+
+/** One person's own id. */
+export function parseIdentity(text: string): Result<string, Advice> {
+  const parsed = parsePrincipal(text);
+  if (!parsed.ok || isOnePerson(text)) return parsed.ok ? ok(text) : parsed;
+  return err(VALUE_FAULTS.onePerson(text));
+}
+
+/** A group or everybody is nobody in particular. */
+export function isOnePerson(principal: string): boolean {
+  return !/^\*$|^slack:group:|^discord:role:/.test(principal);
+}
+
+export function parseMemberName(text: string): Result<MemberName, Advice> {
+  return MEMBER_NAME_PATTERN.test(text) ? ok(requireMemberName(text)) : err(CLUSTER_FAULTS.memberName(text));
 }

@@ -236,6 +236,29 @@ describe('clusters.yaml', () => {
     expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'discord:77', 'console:alice']]);
   });
 
+  test('a wrong value hides no other problem', () => {
+    const yaml = goodYaml({
+      5: '      - {name: m1, host: 10.0.0.2}',
+      10: '      timeout: soon',
+      15: '      required: 2',
+      16: '    channels: {slack: C0123456789}',
+    });
+    const writers = { '/home/op/.ssh/known_hosts': { everybody: true } };
+    expect(load({ yaml, writers }).error.map(({ file, where }) => where || file)).toEqual([
+      '/home/op/.ssh/known_hosts',
+      'clusters.prod.members[1]',
+      'clusters.prod.ssh.timeout',
+      'clusters.prod.approvals.required',
+      'clusters.prod.channels',
+    ]);
+  });
+
+  test.each(['__proto__', 'constructor'])('%s is a key like any other', (key) => {
+    expect(errorsOf({ yaml: goodYaml({ 16: `    ${key}: {guests: true}` }) })).toEqual([
+      `16 clusters.prod.${key}: Unknown key "${key}".`,
+    ]);
+  });
+
   test('a group is not one human, and one identity is not two', () => {
     const yaml = `people:\n  alice: [slack:U01ALICE, discord:role:42]\n  bob: [slack:U01ALICE]\n${goodYaml()}`;
     expect(errorsOf({ yaml })).toEqual([

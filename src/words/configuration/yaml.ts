@@ -4,7 +4,7 @@ import type { Advice } from '../advice.ts';
 
 /** What stands where something else is wanted. */
 export type Found =
-  | { readonly kind: 'map' | 'list' | 'alias' | 'other' }
+  | { readonly kind: 'map' | 'list' | 'other' }
   | { readonly kind: 'text' | 'value'; readonly text: string };
 
 function foundWords(found: Found): string {
@@ -17,8 +17,6 @@ function foundWords(found: Found): string {
       return 'a map';
     case 'list':
       return 'a list';
-    case 'alias':
-      return 'an alias';
     case 'other':
     default:
       return 'no plain value';
