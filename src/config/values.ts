@@ -128,7 +128,7 @@ export function parseUser(text: string): Result<string, Advice> {
 /** One person's own id. */
 export function parseIdentity(text: string): Result<string, Advice> {
   const parsed = parsePrincipal(text);
-  if (!parsed.ok || isOnePerson(text)) return parsed.ok ? ok(text) : parsed;
+  if (!parsed.ok || isOnePerson(parsed.value)) return parsed;
   return err(VALUE_FAULTS.onePerson(text));
 }
 

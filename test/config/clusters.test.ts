@@ -236,6 +236,14 @@ describe('clusters.yaml', () => {
     expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'discord:77', 'console:alice']]);
   });
 
+  test('an identity with blanks around its colon is the same as without, as in a role', () => {
+    const yaml = `people:\n  alice: ["slack: U01ALICE", console :alice]\n${goodYaml()}`;
+    expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'console:alice']]);
+    expect(errorsOf({ yaml: `people: {all: ["discord: role: 42"]}\n${goodYaml()}` })).toEqual([
+      '1 people.all[0]: "discord: role: 42" is not one person.',
+    ]);
+  });
+
   test('a wrong value hides no other problem', () => {
     const yaml = goodYaml({
       5: '      - {name: m1, host: 10.0.0.2}',
