@@ -9,9 +9,7 @@ import type { Step } from '../domain/run/steps.ts';
 import { recordOutcome } from './step-record.ts';
 
 const LOOK_TRIES = 3;
-
 const LOOK_PAUSE_MS = 3_000;
-
 const WATCH_EVERY_MS = 5_000;
 
 interface Lost {

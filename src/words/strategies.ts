@@ -1,5 +1,5 @@
 /** What a strategy is for somebody who doesn't know its name. */
-import type { Strategy } from '../domain/strategies/index.ts';
+import { type Strategy, isStrategy } from '../domain/strategies/index.ts';
 
 interface StrategyWords {
   /** On the card of a plan and of a run. */
@@ -39,3 +39,7 @@ export const STRATEGY_WORDS: Readonly<Record<Strategy, StrategyWords>> = {
     why: 'Takes every member to the LXD that lies ready there, together.',
   },
 };
+
+export function doesWords(strategy: Strategy): string {
+  return isStrategy(strategy) ? STRATEGY_WORDS[strategy].does : 'known only to a later Lockstep';
+}

@@ -11,7 +11,6 @@ import { followUpWords } from '../../words/plans/index.ts';
 import { stageTitle } from '../../words/plans/stages.ts';
 import { cardWords } from '../../words/runs/run.ts';
 import { stepWords } from '../../words/runs/step.ts';
-import { STRATEGY_WORDS } from '../../words/strategies.ts';
 import { backupBlocks, backupsOf } from './backups.ts';
 import { fitting } from '../budget.ts';
 import { sentencesOf } from '../../words/grammar.ts';
@@ -34,6 +33,7 @@ import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN
 import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
 import { phraseText, startOf } from '../../domain/base/phrase.ts';
+import { doesWords } from '../../words/strategies.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -159,7 +159,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
   );
   return message(title, toneOfRun(run), [
     heading(title),
-    text(`${run.strategy}: ${STRATEGY_WORDS[run.strategy].does}.`),
+    text(`${run.strategy}: ${doesWords(run.strategy)}.`),
     ...explanationBlocks(run),
     ...givenUpBlocks(run),
     ...abortBlocks(run),
