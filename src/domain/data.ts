@@ -2,7 +2,8 @@
  * The `data` of an outgoing message: the contract that other programs rely on (console `--json`). Anything unknown is null,
  * never absent. Integers are counts; `at` and `expiresAt` are ISO-8601 UTC with ms.
  */
-import type { FindingKind, Severity } from './finding/finding.ts';
+import type { FindingKind } from './finding/finding-kinds.ts';
+import type { Severity } from './finding/finding.ts';
 import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident/incident.ts';
 import type { RefusalCode } from './plan/refusal.ts';
 import type { Strategy } from './strategies/index.ts';

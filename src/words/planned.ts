@@ -1,5 +1,5 @@
 /** The planner's answer as a person reads it. */
-import type { FindingKind } from '../domain/finding/finding.ts';
+import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Alternative, Planned } from '../domain/plan/plan.ts';
 import type { Answer, Choice, Next } from '../domain/planner/answer.ts';
 import { commandWords } from '../domain/finding/way.ts';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { inviteUrl, NEEDED } from '../../src/adapters/discord/permissions.ts';
-import { FINDING_KINDS } from '../../src/domain/finding/finding.ts';
+import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';
 import { GENERATED_PARTS, partNames, withGeneratedParts } from '../support/readme.ts';

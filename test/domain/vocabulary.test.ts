@@ -3,7 +3,7 @@
  * rows behind that nobody can read.
  */
 import { expect, test } from 'vitest';
-import { FINDING_KINDS } from '../../src/domain/finding/finding.ts';
+import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';

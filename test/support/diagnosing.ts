@@ -1,6 +1,7 @@
 /** Diagnose what a spec describes, and pick findings out of it. */
 import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { Evidence, Finding, FindingKind } from '../../src/domain/finding/finding.ts';
+import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
 import { actOf, causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
 import { evidenceWords } from '../../src/words/evidence.ts';

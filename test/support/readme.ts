@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
 import { documentCommands } from '../../src/app/line/docs.ts';
 import { usageText } from '../../src/cli/usage.ts';
-import { FINDING_KINDS } from '../../src/domain/finding/finding.ts';
+import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';

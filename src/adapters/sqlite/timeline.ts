@@ -3,17 +3,17 @@
  * `timeline`; the chain itself is the domain's, the head file is `head-file.ts`.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
-import type { FindingKind } from '../../domain/finding/finding.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { canonicalJson } from '../../domain/base/canonical.ts';
 import type { EntrySays } from '../../domain/says/entry.ts';
 import { entryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
-import { extrasOf } from '../../domain/timeline/timeline.ts';
-import type {
-  MemberState,
-  NewTimelineEntry,
-  TimelineEntry,
-  TimelineExtras,
-  TimelineKind,
+import {
+  extrasOf,
+  type MemberState,
+  type NewTimelineEntry,
+  type TimelineEntry,
+  type TimelineExtras,
+  type TimelineKind,
 } from '../../domain/timeline/timeline.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';

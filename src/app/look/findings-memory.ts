@@ -5,7 +5,8 @@
 import { z } from 'zod';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import { FINDING_KINDS, type Finding, type FindingKind } from '../../domain/finding/finding.ts';
+import { FINDING_KINDS, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../../domain/base/ids.ts';
 import type { ClusterObservation } from '../../domain/facts/observation.ts';
 import { olderFinding } from '../../domain/timeline/older-texts.ts';

@@ -1,6 +1,6 @@
 /** What one could type after a look at a cluster. Pure; chooses a command, judges nothing. */
-import { traitsOf } from '../../domain/finding/finding-kinds.ts';
-import type { FindingKind, Severity } from '../../domain/finding/finding.ts';
+import { traitsOf, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { Severity } from '../../domain/finding/finding.ts';
 
 export interface FindingHead {
   readonly kind: FindingKind;

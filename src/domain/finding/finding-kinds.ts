@@ -1,5 +1,4 @@
-/** What a kind of finding means for those who decide: one row for each. Who asks one of these questions asks here. */
-import type { FindingKind } from './finding.ts';
+/** Every kind of finding, and what it means for those who decide. Findings of one severity are shown in the order of the table. */
 import type { RefusalCode } from '../plan/refusal.ts';
 
 interface KindTraits {
@@ -22,7 +21,7 @@ interface KindTraits {
   readonly recoverable?: false;
 }
 
-const TRAITS: Readonly<Record<FindingKind, KindTraits>> = {
+const TRAITS = {
   'in-step': { role: 'story' },
   'database-silent': { role: 'story', refusal: 'probe-incomplete', settleFirst: true },
   'crash-loop-other-cause': { role: 'story', refusal: 'crash-loop-other-cause', settleFirst: true },
@@ -82,10 +81,17 @@ const TRAITS: Readonly<Record<FindingKind, KindTraits>> = {
   'raft-node-left-over': { role: 'story', refusal: 'inventory-mismatch', settleFirst: true },
   'refresh-failed': { role: 'remark' },
   'reboot-due': { role: 'remark' },
-};
+} as const satisfies Record<string, KindTraits>;
+
+export type FindingKind = keyof typeof TRAITS;
+
+export const FINDING_KINDS: readonly FindingKind[] = Object.keys(TRAITS).filter(isKnown);
+
+function isKnown(kind: string): kind is FindingKind {
+  return Object.hasOwn(TRAITS, kind);
+}
 
 /** A timeline that a later version wrote may name a kind that is not in the table. */
 export function traitsOf(kind: FindingKind): KindTraits {
-  const known: Readonly<Partial<Record<string, KindTraits>>> = TRAITS;
-  return known[kind] ?? { role: 'story' };
+  return isKnown(kind) ? TRAITS[kind] : { role: 'story' };
 }

@@ -1,70 +1,11 @@
-/**
- * What diagnosis can say. The order of `FINDING_KINDS` is the order in which findings of one severity are shown; the first
- * group is that of the design's table, then the kinds that the recovery rules add.
- */
+/** What diagnosis says of a cluster: a kind with its values, the evidence, and what to do next. */
 import type { MemberName } from '../base/ids.ts';
 import type { ActSays } from '../says/acts.ts';
 import type { Told } from '../says/index.ts';
 import type { EvidenceSays } from '../says/evidence.ts';
 import type { Way, WayCommand } from './way.ts';
+import { FINDING_KINDS } from './finding-kinds.ts';
 
-export const FINDING_KINDS = [
-  'in-step',
-  'database-silent',
-  'crash-loop-other-cause',
-  'stale-counter',
-  'stale-counter-while-serving',
-  'mixed-binaries',
-  'latent-skew',
-  'upgrade-waiting',
-  'schema-newer',
-  'same-count-different-version',
-  'self-healing-version',
-  'inventory-mismatch',
-  'quorum-lost',
-  'heartbeat-stale',
-  'daemon-down',
-  'socket-missing',
-  'member-unreachable',
-  'auth-failed',
-  'host-key-changed',
-  'sudo-refused',
-  'lxd-missing',
-  'not-clustered',
-  'member-evacuated',
-  'member-pending',
-  'clock-skew',
-  'patch-left-over',
-  'refresh-in-progress',
-  'auto-refresh-not-held',
-  'disk-low',
-  'probe-incomplete',
-  'unknown-version',
-  'running-differs-from-installed',
-  'dead-row-blocks',
-  'refresh-blocked-by-lxd',
-  'schema-inconsistent',
-  'local-schema-newer',
-  'own-row-missing',
-  'raft-damaged',
-  'healing-on',
-  'lxcfs-dead',
-  'unit-failed-or-disabled',
-  'lxd-debug',
-  'recovery-tarball',
-  'extension-bump-env',
-  'not-a-snap',
-  'held-elsewhere',
-  'marker-unreadable',
-  'newer-in-channel',
-  'name-outdated',
-  'channel-differs',
-  'raft-node-left-over',
-  'refresh-failed',
-  'reboot-due',
-] as const;
-
-export type FindingKind = (typeof FINDING_KINDS)[number];
 export type Severity = 'info' | 'warning' | 'critical';
 
 export interface Evidence {

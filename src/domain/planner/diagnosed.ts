@@ -2,7 +2,8 @@
  * What diagnosis says of the trouble behind a reason: it has read the log and compared the members, where a guard knows a code. Owns which
  * finding speaks for which code, so that a refusal and the findings beside it never say two things.
  */
-import type { Finding, FindingKind, FindingWay } from '../finding/finding.ts';
+import type { Finding, FindingWay } from '../finding/finding.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 import type { PlannerView } from '../strategies/shared/view.ts';

@@ -3,7 +3,8 @@
  * the order in which a person has to clear them. A finding that would send somebody to this refusal leads on by the same act.
  */
 import { namesOf } from '../diagnose/text.ts';
-import type { FindingKind, FindingWay } from '../finding/finding.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
+import type { FindingWay } from '../finding/finding.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import { type Strategy, RULES } from '../strategies/index.ts';
 import type { ActSays, Chore } from '../says/acts.ts';

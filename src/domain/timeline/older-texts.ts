@@ -2,7 +2,7 @@
  * Texts that an older Lockstep stored where values stand now. The only place that reads sentences, and only of data from before; what is
  * written today never comes here.
  */
-import { FINDING_KINDS, type FindingKind } from '../finding/finding.ts';
+import { FINDING_KINDS, type FindingKind } from '../finding/finding-kinds.ts';
 import type { MemberName } from '../base/ids.ts';
 import type { RunState } from '../run/run.ts';
 import type { EntrySays } from '../says/entry.ts';

@@ -2,7 +2,7 @@
  * Timeline entries: append-only, each with when it happened and when it was recorded, chained by hash. Owns the types;
  * `timeline-chain.ts` computes and checks the chain.
  */
-import type { FindingKind } from '../finding/finding.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../base/ids.ts';
 import type { EntrySays, WatchSays } from '../says/entry.ts';
 

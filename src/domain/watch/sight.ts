@@ -3,8 +3,8 @@
  * whether what is seen is a refresh on its way through the members. Reads the diagnosis alone; remembers nothing.
  */
 import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
-import { traitsOf } from '../finding/finding-kinds.ts';
-import type { Finding, FindingKind, Severity } from '../finding/finding.ts';
+import { traitsOf, type FindingKind } from '../finding/finding-kinds.ts';
+import type { Finding, Severity } from '../finding/finding.ts';
 import type { MemberName } from '../base/ids.ts';
 
 export interface Trouble {

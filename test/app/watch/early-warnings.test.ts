@@ -1,7 +1,7 @@
 /** What is said before there is trouble, in the words that people read: each once, as a message and not as an incident. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
-import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { BUILDS } from '../../support/builds.ts';

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { FINDING_KINDS, type Finding, type FindingKind } from '../../../src/domain/finding/finding.ts';
+import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
+import type { Finding } from '../../../src/domain/finding/finding.ts';
 import type { BinaryFacts } from '../../../src/domain/facts/observation.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';

@@ -1,6 +1,6 @@
 /** When a member that is down counts as explained, and what a card says when nothing is wrong or nobody is there. */
 import { describe, expect, test } from 'vitest';
-import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type {
   ClusterSettings,
   MarkerFacts,

@@ -2,7 +2,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
-import { type FindingKind, sortFindings } from '../../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
+import { sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { diagnoseInWords } from '../../support/diagnosing.ts';

@@ -1,6 +1,6 @@
 /** When the watch looks again soon, what it remembers of a look, and when it holds its tongue: one decision at a time. */
 import { describe, expect, test } from 'vitest';
-import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import {
   decide,

@@ -1,7 +1,7 @@
 /** The watch's decisions, look after look: what is said, what never is, and what holds for every sequence of looks. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { FindingKind } from '../../../src/domain/finding/finding.ts';
+import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/base/ids.ts';
 import { decide, REFRESH_GRACE_MS, type Surroundings, type Word } from '../../../src/domain/watch/decide.ts';
 import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';

@@ -2,8 +2,7 @@
  * The second net: what diagnosis found and no guard of the planner has said. A finding whose kind has a refusal blocks every change of
  * the database, so a rule that diagnosis learns later is heeded without the planner knowing its details.
  */
-import { traitsOf } from '../../finding/finding-kinds.ts';
-import type { FindingKind } from '../../finding/finding.ts';
+import { traitsOf, type FindingKind } from '../../finding/finding-kinds.ts';
 import type { Reason } from './reasons.ts';
 import type { PlannerView } from './view.ts';
 
