@@ -78,7 +78,8 @@ export function textAs<Value>(parse: (text: string) => Result<Value, Advice>): z
 /** `[slack: U01ALICE]`: the blank makes a map of it. */
 function torn(value: unknown): string | null {
   if (!(value instanceof Map) || value.size !== 1) return null;
-  const [key, node]: readonly unknown[] = [...value].flat();
+  const pairs: ReadonlyMap<unknown, unknown> = value;
+  const [key, node] = [...pairs].flat();
   const text = isScalar(node) ? textOf(node) : null;
   return text === null ? null : JSON.stringify(`${String(key)}:${text}`).slice(1, -1);
 }

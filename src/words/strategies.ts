@@ -40,6 +40,6 @@ export const STRATEGY_WORDS: Readonly<Record<Strategy, StrategyWords>> = {
   },
 };
 
-export function doesWords(strategy: Strategy): string {
+export function strategyWords(strategy: Strategy): string {
   return isStrategy(strategy) ? STRATEGY_WORDS[strategy].does : 'known only to a later Lockstep';
 }

@@ -32,7 +32,7 @@ import { clockTime, isoTime } from '../../words/cards/values.ts';
 import { briefOf, type UpgradeAside } from '../../words/cards/brief.ts';
 import { listAll } from '../../words/grammar.ts';
 import { waitsWords, guardWords, needsWords, nobodyMayWords, askedWords, PLAN_CARD } from '../../words/cards/plan.ts';
-import { doesWords } from '../../words/strategies.ts';
+import { strategyWords } from '../../words/strategies.ts';
 
 export interface PlanView {
   /** Null for a dry run. */
@@ -110,7 +110,7 @@ export function planDetailMessage(view: PlanView): Message {
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
   const blocks = [
     heading(title),
-    text(strong(plan.strategy), `: ${doesWords(plan.strategy)}.${view.recommended ? ' Recommended.' : ''}`),
+    text(strong(plan.strategy), `: ${strategyWords(plan.strategy)}.${view.recommended ? ' Recommended.' : ''}`),
     fields([
       ['Outage', words.outage],
       ['Instances', words.instances],

@@ -33,7 +33,7 @@ import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN
 import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
 import { phraseText, startOf } from '../../domain/base/phrase.ts';
-import { doesWords } from '../../words/strategies.ts';
+import { strategyWords } from '../../words/strategies.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -159,7 +159,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
   );
   return message(title, toneOfRun(run), [
     heading(title),
-    text(`${run.strategy}: ${doesWords(run.strategy)}.`),
+    text(`${run.strategy}: ${strategyWords(run.strategy)}.`),
     ...explanationBlocks(run),
     ...givenUpBlocks(run),
     ...abortBlocks(run),

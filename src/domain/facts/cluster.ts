@@ -2,6 +2,7 @@
  * A configured cluster: who its members are, how they are reached, who may do what. Values only; read and checked by `config/`.
  */
 import type { ClusterName, MemberName } from '../base/ids.ts';
+import type { CHATS } from '../policy/person.ts';
 
 export interface Member {
   /** As in `lxc cluster list`. */
@@ -66,7 +67,7 @@ export interface ClusterConfig {
   readonly description: string | null;
   readonly members: readonly Member[];
   readonly ssh: SshSettings;
-  readonly channels: { readonly slack: string | null; readonly discord: string | null };
+  readonly channels: Readonly<Record<(typeof CHATS)[number], string | null>>;
   readonly roles: Roles;
   /** "*" means people of other organisations too, who are in a shared channel. */
   readonly guests?: boolean;
