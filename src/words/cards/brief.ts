@@ -11,6 +11,7 @@ import { planWords } from '../plans/index.ts';
 import { shortened, plural } from '../grammar.ts';
 import { describeSoFar, shortVersion } from './values.ts';
 import type { CallOf } from '../../domain/plan/verb.ts';
+import { stageTitle } from '../plans/stages.ts';
 
 /** What is no part of the plan: it may be otherwise by the time that it runs. */
 export interface UpgradeAside {
@@ -80,6 +81,7 @@ function membersOf(steps: readonly PlanStep[], ...kinds: readonly StepKind[]): r
 }
 
 function doesWords(plan: Plan, steps: readonly PlanStep[]): string {
+  if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'removes a patch file that was not taken';
   const [refresh] = callsOf(steps, 'refresh');
   const [patch] = callsOf(steps, 'write-patch');
   const stops = membersOf(steps, 'stop-serving', 'stop-not-ready', 'stop-plain');
@@ -92,7 +94,7 @@ function doesWords(plan: Plan, steps: readonly PlanStep[]): string {
     ...callsOf(steps, 'run-sql').flatMap(({ statements }) => statements.map((each) => `writes ${change(each)}`)),
     ...(stops.length === 0 || refresh !== undefined ? [] : ['starts it again']),
   ];
-  if (parts.length === 0) return 'removes a patch file that was not taken';
+  if (parts.length === 0) return plan.stages.map((stage) => stageTitle(plan, stage)).join('; ');
   return stops.length === 0 && refresh === undefined ? `${parts.join(', ')}; stops nothing` : parts.join(', ');
 }
 
