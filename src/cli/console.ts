@@ -28,6 +28,7 @@ import { parseOptions } from './options.ts';
 import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 import { readVersion } from './version.ts';
+import { hasChat } from '../config/tokens.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
 /** Edits are cheap here, and in their order they tell the story. */
@@ -131,7 +132,7 @@ export function openLockstep(
 
 /** The console speaks to no platform; the doctor looks at those that have a token. A rehearsal leaves them alone. */
 function checkTokens({ config, rehearsal }: Setup, log: Log): Promise<readonly DoctorCheck[]> {
-  if (rehearsal !== null || (config.slack === null && config.discord === null)) return Promise.resolve([]);
+  if (rehearsal !== null || !hasChat(config)) return Promise.resolve([]);
   const system = { clock: createClock(), timers: createTimers(), log };
   return checkConfigured({ access: config, clusters: config.clusters, ...system });
 }

@@ -29,6 +29,7 @@ import { chatWords } from '../words/cli/service.ts';
 import { checkChats, loadChats, stopChats, type Access, type Endpoints } from './chats.ts';
 import { keep } from './keeping.ts';
 import type { Observed } from './observed.ts';
+import { CHATS } from '../domain/policy/person.ts';
 
 export interface ServiceOptions {
   readonly config: Pick<Config, 'clusters' | 'agentSocket'> & Access;
@@ -168,7 +169,9 @@ async function tellOthers(
 ): Promise<void> {
   if (started.kind === 'ready') return;
   options.log.warn('a platform is not connected', { platform: late.platform, reason: started.reason });
-  const shared = options.config.clusters.filter(({ channels }) => channels.slack !== null && channels.discord !== null);
+  const shared = options.config.clusters.filter(
+    ({ channels }) => CHATS.filter((chat) => channels[chat] !== null).length > 1,
+  );
   for (const { chat, started: other } of all) {
     const { platform } = chat;
     if (other.kind !== 'ready' || platform === 'console') continue;

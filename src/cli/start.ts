@@ -20,6 +20,7 @@ import { onSignals } from './signals.ts';
 import { surviveStrayFailures } from './stray-failures.ts';
 import { createSupervised, type Supervised } from './supervised.ts';
 import { readVersion } from './version.ts';
+import { hasChat } from '../config/tokens.ts';
 
 const USAGE = 'lockstep start [--config FILE] [--data DIR] [--wait]';
 
@@ -35,8 +36,7 @@ export async function startCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return complain(parsed.error);
   const opened = openConfigured(parsed.value);
   if (!opened.ok) return opened.exitCode;
-  const { slack, discord } = opened.setup.config;
-  if (slack !== null || discord !== null) return serve(opened.setup, parsed.value);
+  if (hasChat(opened.setup.config)) return serve(opened.setup, parsed.value);
   return complain(noChat());
 }
 

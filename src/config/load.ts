@@ -18,7 +18,7 @@ import { type Beside, FILE_FAULTS } from '../words/configuration/files.ts';
 import { VALUE_FAULTS } from '../words/configuration/values.ts';
 import { passwordOf, type Proxy, readProxy } from './proxy.ts';
 import type { KeepPolicy } from './clusters-schema.ts';
-import { readTokens, type Tokens } from './tokens.ts';
+import { readTokens, type Tokens, hasChat } from './tokens.ts';
 import {
   checkVariable,
   collectVariables,
@@ -121,7 +121,7 @@ function decidingFiles(
 
 /** Beside a chat that proves who somebody is, a name that is only asserted is the weakest way to an approval. */
 function findAsserted(file: string, clusters: readonly ClusterOutline[], tokens: Tokens): readonly ConfigProblem[] {
-  if (tokens.slack === null && tokens.discord === null) return [];
+  if (!hasChat(tokens)) return [];
   return clusters
     .filter(({ hasConsoleApprover }) => hasConsoleApprover)
     .map(({ name }) => ({

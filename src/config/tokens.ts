@@ -15,6 +15,7 @@ import {
   type VariableName,
   type Variables,
 } from './variables.ts';
+import { CHATS } from '../domain/policy/person.ts';
 
 /** Socket Mode needs nothing but an app-level token; HTTP is for those whom Slack can reach. */
 type SlackReceive =
@@ -30,6 +31,10 @@ export interface Tokens {
   readonly discord: { readonly token: string; readonly guildId: string | null } | null;
   /** Every secret value, to be registered with the log before anything else happens. */
   readonly secrets: readonly string[];
+}
+
+export function hasChat(tokens: Pick<Tokens, (typeof CHATS)[number]>): boolean {
+  return CHATS.some((chat) => tokens[chat] !== null);
 }
 
 export function readTokens(

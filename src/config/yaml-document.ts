@@ -78,7 +78,7 @@ function parse(text: string, reading: Reading): Document.Parsed | null {
   }
 }
 
-export function lineAt(reading: Reading, offset: number): number {
+function lineAt(reading: Reading, offset: number): number {
   return Math.max(1, reading.lines.linePos(offset).line);
 }
 
