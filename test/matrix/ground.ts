@@ -29,6 +29,10 @@ export interface Ground {
   close(): Promise<void>;
 }
 
+export const CLOSED_STORE = 'a closed store';
+/** With the timer that opens it. */
+export const TIMED_STORE = 'a store that is closed for now';
+
 export interface MemberSight {
   readonly name: string;
   readonly serves: boolean;

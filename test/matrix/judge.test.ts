@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { Run, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
 import { buttonFor } from './buttons.ts';
-import type { MemberSight, Sight } from './ground.ts';
-import { findUntruths, whatIsWrong } from './judge.ts';
+import { type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
+import { findUntruths, whatIsWrong, whatAbortLeft } from './judge.ts';
 import { SITUATIONS } from './situations.ts';
 import { because } from '../support/why.ts';
 
@@ -101,4 +101,16 @@ describe('the button', () => {
     expect(buttonFor(run, 'retry', sight())).toBe('Try step 1 again');
     expect(buttonFor(run, 'done', { ...sight(), members: [] })).toBe('Try step 1 again');
   });
+});
+
+test.each([
+  [TIMED_STORE, 'high', []],
+  [TIMED_STORE, 'low', [`${TIMED_STORE} is left on m1`]],
+  [CLOSED_STORE, 'high', [`${CLOSED_STORE} is left on m1`]],
+])('after an abort: %s beside a member on %s', (store, revision, wrong) => {
+  const members = [
+    { ...HEALED, left: [store] },
+    { ...HEALED, name: 'm2', revision },
+  ];
+  expect(whatAbortLeft(sight({}, { members }))).toEqual(wrong);
 });

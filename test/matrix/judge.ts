@@ -3,7 +3,7 @@
  * says of itself is so.
  */
 import { takesVerdict, type Run } from '../../src/domain/run/run.ts';
-import type { Sight } from './ground.ts';
+import { type Sight, TIMED_STORE } from './ground.ts';
 import type { Situation } from './situations.ts';
 import { whyOf } from '../support/why.ts';
 
@@ -21,8 +21,20 @@ export function whatIsWrong(sight: Sight, { end, keepsHold = false, healing }: S
 }
 
 /** Also a run that was given up must not leave a file that acts later. */
-export function whatIsLeft({ members }: Sight): readonly string[] {
+function whatIsLeft({ members }: Sight): readonly string[] {
   return members.flatMap(({ name, left }) => left.map((path) => `${path} is left on ${name}`));
+}
+
+/** Nothing may be left that acts later. A member that serves beside a higher LXD leaves its store to the timer, or it would refresh itself. */
+export function whatAbortLeft(sight: Sight): readonly string[] {
+  const { higher, lower } = sight.revisions;
+  const isSplit = sight.members.some(({ revision }) => revision === higher);
+  const members = sight.members.map((member) =>
+    isSplit && member.serves && member.revision === lower
+      ? { ...member, left: member.left.filter((one) => one !== TIMED_STORE) }
+      : member,
+  );
+  return whatIsLeft({ ...sight, members }).filter((text) => /patch|marker|prepared|store/.test(text));
 }
 
 export interface Known {

@@ -8,7 +8,7 @@ import { isScenarioName } from '../lab/scenarios.ts';
 import { healing, rows, serving } from '../lab/state.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import type { MatrixCase } from './cases.ts';
-import type { Ground, Heard, MemberSight, Sight } from './ground.ts';
+import { type Ground, type Heard, type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
 import { reportOfError, type Done } from './report.ts';
 import { runCase, type CaseReport } from './run-case.ts';
 
@@ -131,7 +131,7 @@ async function membersOf(lab: Lab): Promise<readonly MemberSight[]> {
 async function memberOf(lab: Lab, name: string): Promise<MemberSight> {
   const patch = `${DATABASE}/patch.global.sql`;
   const places = `${patch} ${DATABASE}/.lockstep* ${COMMON}/lockstep/hold ${COMMON}/lockstep/terminated ${COMMON}/lockstep/marker /var/lib/lockstep/upgrade/prepared`;
-  const text = `cat /lab/state/held; cat /lab/state/revision; pgrep -c -f '^/snap/lxd/current/bin/lx[d] '; ls -d ${places} 2>/dev/null; snap get system store.access >/dev/null 2>&1 && echo 'a closed store'`;
+  const text = `cat /lab/state/held; cat /lab/state/revision; pgrep -c -f '^/snap/lxd/current/bin/lx[d] '; ls -d ${places} 2>/dev/null; snap get system store.access >/dev/null 2>&1 && if systemctl is-active lockstep-store.timer >/dev/null; then echo '${TIMED_STORE}'; else echo '${CLOSED_STORE}'; fi`;
   const { stdout } = await lab.sh(name, text);
   const [held = '', revision = '', processes = '', ...left] = stdout.trim().split('\n');
   return {

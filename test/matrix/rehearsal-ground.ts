@@ -7,7 +7,7 @@ import { configOf, nodesOf } from '../../src/rehearsal/model/tables.ts';
 import type { ClusterState, MemberState } from '../../src/rehearsal/model/types.ts';
 import { COMMON, DATABASE, PATCH_FILE } from '../../src/rehearsal/model/world.ts';
 import { PROGRAMS } from './build.ts';
-import type { Ground, Heard, MemberSight, Sight } from './ground.ts';
+import { type Ground, type Heard, type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
 import type { HostAnswer, HostOrder } from './host.ts';
 import type { Situation } from './situations.ts';
 
@@ -113,7 +113,8 @@ function sightOf(state: ClusterState, dir: string, before: Before): Sight {
 }
 
 function memberSight({ name, daemon, revision, held, host }: MemberState, dir: string): MemberSight {
-  const store = host.settings['store.access'] === undefined ? [] : ['a closed store'];
+  const store =
+    host.settings['store.access'] === undefined ? [] : [host.timers.length > 0 ? TIMED_STORE : CLOSED_STORE];
   const left = [...leftOn(dir, name), ...store];
   return {
     name,

@@ -10,7 +10,7 @@ import { linesOf, type Ended } from '../e2e/cli.ts';
 import { buttonFor, isWord, STOP } from './buttons.ts';
 import type { MatrixCase } from './cases.ts';
 import type { Ground } from './ground.ts';
-import { findUntruths, whatIsLeft, whatIsWrong } from './judge.ts';
+import { findUntruths, whatAbortLeft, whatIsWrong } from './judge.ts';
 import { killed, nthOf, press, say } from './processes.ts';
 import { findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
 import { whyOf } from '../support/why.ts';
@@ -74,12 +74,11 @@ function wrongEnd(
   { state, explanation }: Run,
   { situation }: MatrixCase,
   pressed: readonly string[],
-  sight: Parameters<typeof whatIsLeft>[0],
+  sight: Parameters<typeof whatAbortLeft>[0],
 ): readonly string[] {
   const isTaken = pressed.some(isWord);
   if (state === 'succeeded' || (state === 'accepted' && isTaken)) return whatIsWrong(sight, situation);
-  if (state === 'aborted' && pressed.at(-1) === STOP)
-    return whatIsLeft(sight).filter((text) => /patch|marker|prepared|store/.test(text));
+  if (state === 'aborted' && pressed.at(-1) === STOP) return whatAbortLeft(sight);
   return [`it ended ${state}: ${whyOf({ explanation })}`];
 }
 
