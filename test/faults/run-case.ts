@@ -33,8 +33,16 @@ export async function runFault(world: World, one: FaultCase): Promise<FaultRepor
   const running = startConsole({ ...place(world), as: 'alice', commands: [asked, '/as bob', 'approve'] });
   const plan = await running.seen('the plan', ({ data }) => data?.kind === 'plan');
   const of = planOf(world, plan);
-  await running.seen(`${one.at.step} is ${one.at.state}`, strikesAt(one));
-  await one.strike(world, of);
+  try {
+    await running.seen(`${one.at.step} is ${one.at.state}`, strikesAt(one));
+    await one.strike(world, of);
+  } catch (error) {
+    // It has the data directory, which the next case needs.
+    running.child.kill('SIGKILL');
+    await running.ended;
+    await one.undo?.(world, of);
+    throw error;
+  }
   const { killAfterS } = one;
   if (killAfterS !== undefined) setTimeout(() => running.child.kill('SIGKILL'), killAfterS * 1000);
   const first = await running.ended;

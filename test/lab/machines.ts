@@ -152,10 +152,9 @@ export class Machines {
 
   /** Leave so many KiB free where LXD keeps its database. */
   async fillDisk(member: string, freeKib = 512): Promise<void> {
-    await this.must(
-      member,
-      `free=$(df --output=avail -k /var/snap | tail -1); [ "$free" -le ${freeKib} ] || fallocate -l $(( (free - ${freeKib}) * 1024 )) /var/snap/filler`,
-    );
+    const fill = `free=$(df --output=avail -k /var/snap | tail -1); [ "$free" -le ${freeKib} ] || fallocate -l $(( (free - ${freeKib}) * 1024 )) /var/snap/filler`;
+    // A daemon that starts takes room for raft segments, also between the two commands.
+    await this.must(member, `for try in 1 2 3 4 5; do ${fill} && exit; rm -f /var/snap/filler; done; exit 1`);
   }
 
   /** Enter a change that `snap changes` shows as Doing, until `endPendingChange`. Resolves with its number. */
