@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Lab, startLab } from './lab.ts';
+import { Lab, placesInTurn, startLab } from './lab.ts';
 import { rows, serving } from './state.ts';
 import { expectNothingLeft } from './support/traces.ts';
 
@@ -95,6 +96,28 @@ test('a reset undoes the worst of them', async () => {
 
 test('two labs side by side: nothing of the second is left after its end, also when the first boots just then', async () => {
   await expectNothingLeft(await startLab({ members: 1 }), () => lab.powerCycle('m2'));
+});
+
+test('two labs that want the same place at the same moment get one each', async () => {
+  const wanted = [...placesInTurn()];
+  const start = (suffix) =>
+    startLab({ members: 1, places: wanted.map((place) => ({ ...place, dir: `${place.dir}-${suffix}` })) });
+  const both = await Promise.all([start('a'), start('b')]);
+  try {
+    expect(both[0].place.tag).not.toBe(both[1].place.tag);
+    for (const { place } of both) expect(existsSync(`/sys/class/net/lk-${place.tag}-m1/master`)).toBe(true);
+  } finally {
+    await Promise.all(both.map((one) => one.down()));
+  }
+});
+
+test('clearing what an earlier lab left spares the links of the one that has its place now', async () => {
+  const dir = `${lab.place.dir}-earlier`;
+  mkdirSync(dir);
+  writeFileSync(`${dir}/members`, 'm1\n');
+  await expect(new Lab({ ...lab.place, dir }, 1).up()).rejects.toThrow('belongs to another lab');
+  expect(existsSync(dir)).toBe(false);
+  expect(existsSync(`/sys/class/net/lk-${lab.place.tag}-m1/master`)).toBe(true);
 });
 
 async function run(command: string, args: readonly string[]): Promise<string> {

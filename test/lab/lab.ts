@@ -5,18 +5,22 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { networkInterfaces, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { renderClustersYaml } from './clusters-yaml.ts';
 import { Machines } from './machines.ts';
 import { reachScenario, type ScenarioName } from './scenarios.ts';
-import { defaultPlace, type LabPlace, requireLabScript } from './shell.ts';
+import { defaultPlace, type LabPlace, PlaceTaken, requireLabScript } from './shell.ts';
+
+/** 10.77.10 to 10.77.209. */
+const PLACES = 200;
+let placesOffered = 0;
 
 export interface LabOptions {
   /** 1 to 7; 3 unless told. */
   readonly members?: number;
-  /** A place of its own is chosen for what is left out. */
-  readonly place?: Partial<LabPlace>;
+  /** It lives in the first of these that is free; `placesInTurn` unless told. */
+  readonly places?: Iterable<LabPlace>;
   /** A directory that is laid over each member's `/usr`, such as that of `fetchRustTools`. */
   readonly tools?: string;
 }
@@ -27,9 +31,16 @@ export interface LabOptions {
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   await sweepLeftovers();
-  const lab = new Lab(choosePlace(options.place ?? {}), options.members ?? 3);
-  await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
-  return lab;
+  for (const place of options.places ?? placesInTurn()) {
+    const lab = new Lab(place, options.members ?? 3);
+    try {
+      await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
+      return lab;
+    } catch (error) {
+      if (!(error instanceof PlaceTaken)) throw error;
+    }
+  }
+  throw new Error('every place for a lab is taken; the bridges lk-* say by whom: ip -br address');
 }
 
 /** Debian 13's LXD, fetched once: a lab that is started afterwards can install it, as revision 503. */
@@ -111,14 +122,10 @@ function chosenPlace(name: string, third: number | string): LabPlace {
   return { dir: join(tmpdir(), name), net: `10.77.${third}`, tag: `t${third}` };
 }
 
-function choosePlace(given: Partial<LabPlace>): LabPlace {
-  const used = new Set(
-    Object.values(networkInterfaces())
-      .flat()
-      .map((address) => address?.address.split('.').slice(0, 3).join('.')),
-  );
-  const start = process.pid % 200;
-  const third =
-    10 + (Array.from({ length: 200 }, (_, i) => (start + i) % 200).find((i) => !used.has(`10.77.${10 + i}`)) ?? start);
-  return { ...chosenPlace(`lockstep-lab-${process.pid}-${third}`, third), ...given };
+/** All places, from one that differs between processes. Each call goes on where the last one ended. */
+export function* placesInTurn(): Generator<LabPlace> {
+  for (let left = PLACES; left > 0; left -= 1) {
+    const third = 10 + ((process.pid + placesOffered++) % PLACES);
+    yield chosenPlace(`lockstep-lab-${process.pid}-${third}`, third);
+  }
 }

@@ -9,6 +9,11 @@ import { fileURLToPath } from 'node:url';
 
 const SCRIPT = fileURLToPath(new URL('lab.sh', import.meta.url));
 const MAX_OUTPUT = 16 * 1024 * 1024;
+/** The exit code of `place_taken` in host/common.sh. */
+const PLACE_TAKEN = 75;
+
+/** The bridge or the addresses of a place are somebody else's. */
+export class PlaceTaken extends Error {}
 
 /** Where a lab lives and what its links and addresses are called. Two labs must differ in all three. */
 export interface LabPlace {
@@ -74,9 +79,8 @@ export async function requireLabScript(
 ): Promise<string> {
   const result = await labScript(place, args, options);
   if (result.code !== 0) {
-    throw new Error(
-      `lab.sh ${args.join(' ')} ended with ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`,
-    );
+    const said = `lab.sh ${args.join(' ')} ended with ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`;
+    throw result.code === PLACE_TAKEN ? new PlaceTaken(said) : new Error(said);
   }
   return result.stdout;
 }

@@ -4,6 +4,8 @@ LAB=${LOCKSTEP_LAB_DIR:-${TMPDIR:-/tmp}/lockstep-lab}
 NET=${LOCKSTEP_LAB_NET:-10.77.0}
 TAG=${LOCKSTEP_LAB_TAG:-lab}
 BRIDGE=lk-$TAG
+# The bridge is made with an address that stands for $LAB: one step takes the name and says whose it is.
+BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g')
 SSH_PORT=22
 PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux'
 
@@ -12,6 +14,13 @@ fail() {
   exit 1
 }
 
+# EX_TEMPFAIL: the same may work in another place.
+place_taken() {
+  echo "lab: $*" >&2
+  exit 75
+}
+
+owns_bridge() { ip -o link show "$BRIDGE" 2> /dev/null | grep -q "link/ether $BRIDGE_ADDRESS "; }
 members() { cat "$LAB/members" 2>/dev/null || true; }
 ip_of() { echo "$NET.${1#m}"; }
 port_of() { echo "$BRIDGE-$1"; }

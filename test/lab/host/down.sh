@@ -11,9 +11,9 @@ down() {
     done
     for pid in $(live_pid "$LAB/$member/init.pid"); do kill -KILL "$pid"; done # only left if the hardware was killed by hand
     # at once and by name: the kernel frees the links of a dead namespace up to a minute late
-    ip link del "$(port_of "$member")" 2> /dev/null || true
+    ! owns_bridge || ip link del "$(port_of "$member")" 2> /dev/null || true
   done
-  [ ! -e "$LAB/members" ] || ip link del "$BRIDGE" 2> /dev/null || true
+  ! owns_bridge || ip link del "$BRIDGE" 2> /dev/null || true
   rm -rf --one-file-system "$LAB"
 }
 

@@ -9,6 +9,8 @@ post_guard() {
   note_process $$ "$LAB/up.pid"
   # in a subshell: no job of this shell, which waits for its jobs
   (setsid bash "$HERE/lab.sh" guard < /dev/null > "$LAB/guard.log" 2>&1 &)
+  # a `down` that follows at once has to find it
+  wait_for 60 "the guard" test -s "$LAB/guard.pid"
 }
 
 guard() {

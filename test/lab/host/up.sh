@@ -11,11 +11,9 @@ up() {
   : > "$LAB/members" # from here on `down` knows that this is a lab
   trap 'code=$?; explain_failure; down; exit $code' EXIT
   post_guard
+  claim_network
   make_store
   ssh-keygen -q -t ed25519 -N '' -C lockstep-lab -f "$LAB/key"
-  ip link add "$BRIDGE" type bridge
-  ip addr add "$NET.254/24" dev "$BRIDGE"
-  ip link set "$BRIDGE" up
   for member in $(seq -f 'm%g' "$count"); do
     echo "$member" >> "$LAB/members"
     install_member "$member"
@@ -28,6 +26,7 @@ up() {
 
 explain_failure() {
   local member
+  [ -s "$LAB/members" ] || return 0
   echo "lab: up failed; this is what the members said, and now it is taken down again" >&2
   for member in $(members); do
     tail -n 3 "$LAB/$member/hardware.log" "$LAB/$member/journal" >&2 2> /dev/null || true
@@ -44,9 +43,18 @@ refuse_leftovers() {
     down
   fi
   [ ! -e "$LAB" ] || [ -z "$(ls -A "$LAB")" ] || fail "$LAB is not empty and not a lab: remove it, or choose another LOCKSTEP_LAB_DIR"
-  ip link show "$BRIDGE" > /dev/null 2>&1 && fail "the bridge $BRIDGE exists and belongs to another lab: choose another LOCKSTEP_LAB_TAG, or: ip link del $BRIDGE"
-  ip -o -4 addr show | grep -q " $NET\.[0-9]*/" && fail "$NET.0/24 is in use on this machine: choose another LOCKSTEP_LAB_NET"
-  return 0
+}
+
+# Made without a look before: two labs that begin together would both find the name free.
+claim_network() {
+  local said
+  said=$(LC_ALL=C ip link add "$BRIDGE" address "$BRIDGE_ADDRESS" type bridge 2>&1) || case $said in
+    *'File exists'*) place_taken "the bridge $BRIDGE exists and belongs to another lab: choose another LOCKSTEP_LAB_TAG, or: ip link del $BRIDGE" ;;
+    *) fail "cannot make the bridge $BRIDGE: $said" ;;
+  esac
+  ip -o -4 addr show | grep -q " $NET\.[0-9]*/" && place_taken "$NET.0/24 is in use on this machine: choose another LOCKSTEP_LAB_NET"
+  ip addr add "$NET.254/24" dev "$BRIDGE"
+  ip link set "$BRIDGE" up
 }
 
 # Revisions that a member can install: the installed LXD 5.0.2, and older point releases made from it.
