@@ -29,14 +29,14 @@ export interface Verified {
  * A step did not succeed: `failed` when nothing was changed on any member, else a pause. What a person can clear in a moment, as an open
  * session, is a pause too: the approval goes on counting.
  */
-export function stoppedAt(run: Run, steps: readonly RunStep[]): Ending {
+export function stoppedAt(run: Run, steps: readonly RunStep[], causes: readonly RunSays[] = []): Ending {
   const all = stepsOf(run);
   const tried = new Set(steps.map(({ key }) => key));
   const failing = all
     .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
     .map(({ record }) => record);
   const hasChanged = all.some((step) => changesMember(VERBS, step) && step.record.attempts > 0);
-  const why = failing.map((record) => whyOf(run, record));
+  const why = [...failing.map((record) => whyOf(run, record)), ...causes];
   const mayClear = steps.some((step) => verbOf(VERBS, step)?.mayClear);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
   return mayClear || isUnknown || hasChanged ? { kind: 'paused', why } : { kind: 'failed', run, why };

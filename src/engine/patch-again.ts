@@ -10,13 +10,16 @@ import type { PlanStage } from '../domain/plan/step.ts';
 
 const MOST_WRITES = 4;
 
-/** True when it is proven; then the steps that write and wait are marked to run again. */
-export async function preparePatchAgain(context: RunContext, run: Run): Promise<boolean> {
+/** `again` and `spent`: it is proven to be gone without effect, with and without a write left to this run. */
+type PatchFate = 'again' | 'spent' | 'unproven';
+
+/** With `again`, the steps that write and wait are marked to run again. */
+export async function preparePatchAgain(context: RunContext, run: Run): Promise<PatchFate> {
   const steps = stepsOf(run);
   const writing = steps.filter(({ call }) => call.kind === 'write-patch');
   const wasWritten = writing.length > 0 && writing.every((step) => step.record.state === 'done');
-  if (!wasWritten || writing.some((step) => step.record.attempts >= MOST_WRITES)) return false;
-  if (!(await isGoneWithoutEffect(context, run, writing))) return false;
+  if (!wasWritten || !(await isGoneWithoutEffect(context, run, writing))) return 'unproven';
+  if (writing.some((step) => step.record.attempts >= MOST_WRITES)) return 'spent';
   const { journal } = context;
   await journal.note([journal.entry('note', { code: 'patch-again' })]);
   const again = [
@@ -24,7 +27,7 @@ export async function preparePatchAgain(context: RunContext, run: Run): Promise<
     ...steps.filter(({ call }) => call.kind === 'await-patch-consumed' || call.kind === 'await-ready'),
   ];
   for (const step of again) if (step.record.attempts > 0) context.again.add(step.key);
-  return true;
+  return 'again';
 }
 
 async function isGoneWithoutEffect(context: RunContext, run: Run, writing: readonly RunStep[]): Promise<boolean> {
@@ -42,9 +45,9 @@ async function isGoneWithoutEffect(context: RunContext, run: Run, writing: reado
 }
 
 /** Only a member that does not become ready raises the question whether the patch had an effect. */
-export async function mayPatchAgain(context: RunContext, run: Run, stage: PlanStage): Promise<boolean> {
-  if (!stage.steps.some(({ call }) => call.kind === 'await-ready')) return false;
+export async function reviewPatch(context: RunContext, run: Run, stage: PlanStage): Promise<PatchFate> {
+  if (!stage.steps.some(({ call }) => call.kind === 'await-ready')) return 'unproven';
   if (run.steps.some(({ id, state }) => state === 'unknown' && stage.steps.some((step) => step.id === id)))
-    return false;
+    return 'unproven';
   return preparePatchAgain(context, run);
 }

@@ -11,7 +11,7 @@ import { stepsToDo, runSteps } from './step.ts';
 import { type Ending, stoppedAt } from './ending.ts';
 import { endRun } from './end.ts';
 import { verifyEnd } from './verify-end.ts';
-import { mayPatchAgain } from './patch-again.ts';
+import { reviewPatch } from './patch-again.ts';
 
 /** Returns the run when it ended or paused, or as it stands when the process drains. */
 export async function work(context: RunContext): Promise<Run> {
@@ -38,8 +38,9 @@ async function walkStages(context: RunContext): Promise<Ending> {
     }
     const now = await context.journal.read();
     if (now.abortRequestedBy !== null || hasOutlived(context)) continue;
-    if (await mayPatchAgain(context, now, stage)) continue;
-    return stoppedAt(now, open);
+    const patch = await reviewPatch(context, now, stage);
+    if (patch === 'again') continue;
+    return stoppedAt(now, open, patch === 'spent' ? [{ code: 'patch-spent', run: now.id, cluster: now.cluster }] : []);
   }
 }
 

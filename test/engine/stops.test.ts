@@ -246,4 +246,27 @@ describe('a patch that LXD took and rolled back', () => {
     expect(run.state).toBe('paused');
     expect(rig.world.member('m1').writes).toBe(4);
   });
+
+  test('the pause then names the way out, also after a retry, which writes nothing', async () => {
+    const rig = await aRig();
+    rig.world.rollBacks = 4;
+    const wayOut = `This run writes it no more, so a retry only waits again. Use /lxd abort ${RUN} and then /lxd recover prod for a new plan.`;
+    expect(whyOf(await rig.runner.start(RUN))).toContain(wayOut);
+    await rig.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
+    expect(whyOf(await rig.runner.settled(RUN))).toContain(wayOut);
+    expect(rig.world.member('m1').writes).toBe(4);
+  });
+
+  test('a member that is slow after the last write, which took effect, is no reason for a new plan', async () => {
+    const rig = await aRig();
+    rig.world.rollBacks = 3;
+    rig.world.onExec = (sent) => {
+      if (sent === 'await-patch-consumed@m1' && rig.world.member('m1').writes === 4) {
+        rig.world.mishap('await-ready', 'm2', { kind: 'exit', code: 7 });
+      }
+    };
+    const run = await rig.runner.start(RUN);
+    expect(run.state).toBe('paused');
+    expect(whyOf(run)).not.toContain('writes it no more');
+  });
 });

@@ -132,6 +132,8 @@ interface Reasons {
     readonly ahead: readonly string[];
   };
   'step-open': StepKey & { readonly title: string; readonly state: OpenState; readonly note: StepSays | null };
+  /** The patch is gone without effect, and the run has no write left. */
+  'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
   'end-missed': Alone;
   unmet: { readonly unmet: EndSays };
   more: { readonly count: number };

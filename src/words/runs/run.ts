@@ -205,6 +205,8 @@ const WORDS: WordsFor<SentenceCode> = {
   },
   // The step in words first; its id is what the table and the commands call it.
   'step-open': (step) => `${stepEndWords(step, step.member)} (${step.id}): ${noteWords(step)}.`,
+  'patch-spent': ({ run, cluster }) =>
+    phrase`The patch file is gone and the rows are still unchanged. This run writes it no more, so a retry only waits again. Use ${lxd(`abort ${run}`)} and then ${lxd(`recover ${cluster}`)} for a new plan.`,
   'end-missed': () => 'Every step was done, and the end is not what was planned.',
   unmet: ({ unmet }) => unmetWords(unmet),
   more: ({ count }) => `And ${count} more.`,
