@@ -9,7 +9,7 @@ import { stepsOf, type RunStep, type Step, recordOf } from '../domain/run/steps.
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { settleLost } from './lost-step.ts';
 
-/** How often one step may be sent. */
+/** How often one step may be sent; one that only reads, how often in a row by one process. */
 const MAX_ATTEMPTS = 3;
 const RECONNECT_PAUSE_MS = 3_000;
 
@@ -41,7 +41,8 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
   for (let tries = 0; ; tries += 1) {
     const { state, attempts } = recordOf(run, step);
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
-    if (attempts >= MAX_ATTEMPTS && !(told && tries === 0)) return giveUp(context, run, step);
+    const used = step.effect === 'read' ? tries : attempts;
+    if (used >= MAX_ATTEMPTS && !(told && tries === 0)) return giveUp(context, run, step);
     const intended = await recordIntent(context, step);
     if (intended === null) {
       if (told && tries === 0) context.again.add(step.key);

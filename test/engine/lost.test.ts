@@ -93,6 +93,28 @@ describe('attempts', () => {
     expect(run.steps.find(({ id }) => id === '2-write-patch')).toMatchObject({ state: 'failed', attempts: 3 });
   });
 
+  test('of a step that only reads end after three in a row', async () => {
+    const { runner, world } = await aRig();
+    const miss = { kind: 'lost', effect: false };
+    world.rollBacks = 1;
+    world.mishap('await-ready', 'm2', miss, miss, miss, miss);
+    await runner.start(RUN);
+    const untilNextWrite = world.sent.slice(0, world.sent.lastIndexOf('write-patch@m1'));
+    expect(untilNextWrite.filter((text) => text === 'await-ready@m2')).toHaveLength(3);
+  });
+
+  test('of a step that only reads are not used up by the waits for earlier patches', async () => {
+    const { runner, world } = await aRig();
+    world.rollBacks = 2;
+    world.onExec = (sent) => {
+      if (sent === 'write-patch@m1' && world.member('m1').writes === 2) {
+        world.mishap('await-patch-consumed', 'm1', { kind: 'unreachable' });
+      }
+    };
+    const run = await runner.start(RUN);
+    expect(run.state, whyOf(run)).toBe('succeeded');
+  });
+
   test('go on without a look where no connection came about, since nothing was sent', async () => {
     const { runner, world } = await aRig();
     world.mishap('write-patch', 'm1', { kind: 'unreachable' });
