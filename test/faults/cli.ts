@@ -66,7 +66,6 @@ async function main(args: readonly string[]): Promise<number> {
     }
   };
   try {
-    // One after the other: each looks for a network that is free.
     while (worlds.length < Math.min(Number(values.jobs ?? 1), chosen.length)) worlds.push(await openWorld());
     await Promise.all(worlds.map(play));
   } finally {

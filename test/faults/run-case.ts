@@ -61,7 +61,7 @@ export async function runFault(world: World, one: FaultCase): Promise<FaultRepor
     const second = await goOn(world, state, [asked, '/as bob', 'approve']);
     states.push(stateOf(second));
     if (!one.then.some((each) => each === states[1])) {
-      wrong.push(`after a retry it is ${states[1] ?? ''}: ${describeEnd(second).slice(-1500)}`);
+      wrong.push(`after a retry it is ${states[1] ?? ''}: ${cardOf(second)}\n${await storyOf(world)}`);
     }
     if (states[1] === 'succeeded') wrong.push(...(await lies(world)));
   }
@@ -117,6 +117,14 @@ async function lies({ lab, config, data }: World): Promise<readonly string[]> {
     .flatMap(({ entries }) => entries)
     .some(({ kind }) => kind === 'verified');
   return verified ? wrong : [...wrong, 'it was called a success without a verification'];
+}
+
+/** The end of the timeline: the data directory is gone when somebody asks why a case went wrong. */
+async function storyOf(world: World): Promise<string> {
+  const asked = await runConsole({ ...place(world), as: 'alice', commands: ['timeline lab'] });
+  return dataOf(asked, 'timeline')
+    .flatMap(({ entries }) => entries.map(({ text }) => `        ${text}`))
+    .join('\n');
 }
 
 /** The words of the last card of the run. */
