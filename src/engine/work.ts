@@ -12,6 +12,7 @@ import { type Ending, stoppedAt } from './ending.ts';
 import { endRun } from './end.ts';
 import { verifyEnd } from './verify-end.ts';
 import { reviewPatch } from './patch-again.ts';
+import { prepareWaitAgain } from './wait-again.ts';
 
 /** Returns the run when it ended or paused, or as it stands when the process drains. */
 export async function work(context: RunContext): Promise<Run> {
@@ -40,6 +41,7 @@ async function walkStages(context: RunContext): Promise<Ending> {
     if (now.abortRequestedBy !== null || hasOutlived(context)) continue;
     const patch = await reviewPatch(context, now, stage);
     if (patch === 'again') continue;
+    if (patch === 'unproven' && (await prepareWaitAgain(context, now, stage))) continue;
     return stoppedAt(now, open, patch === 'spent' ? [{ code: 'patch-spent', run: now.id, cluster: now.cluster }] : []);
   }
 }

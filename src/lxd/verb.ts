@@ -18,4 +18,6 @@ export interface Verb<Call extends StepCall = StepCall> extends VerbFacts<Call> 
   readonly goesWhereHeld?: true;
   /** What makes it fail may be over in a moment: the run then waits for a person, and its approval goes on counting. */
   readonly mayClear?: true;
+  /** The reason with which this wait ends before its time, on a sign that can mislead. */
+  readonly endsEarly?: string;
 }

@@ -25,6 +25,8 @@ type Mishap =
   | { readonly kind: 'lost'; readonly effect: boolean }
   | { readonly kind: 'timed-out'; readonly effect: boolean }
   | { readonly kind: 'unreachable' }
+  /** A wait ends without what it waited for. */
+  | { readonly kind: 'waiting'; readonly reason: string }
   | { readonly kind: 'exit'; readonly code: number; readonly stderr?: string };
 
 export interface FakeCluster extends FakeLxd {
@@ -94,6 +96,7 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
         const mishap = mishaps.get(at)?.shift();
         if (mishap === undefined) return exited(act(world, member, call, now), '');
         if (mishap.kind === 'unreachable') return { kind: 'unreachable', reason: 'no route' };
+        if (mishap.kind === 'waiting') return exited(7, mishap.reason);
         if (mishap.kind === 'exit') return exited(mishap.code, '', mishap.stderr);
         if (mishap.effect) act(world, member, call, now);
         return mishap.kind === 'lost' ? { ...OUTPUT, kind: 'lost', reason: 'reset' } : { ...OUTPUT, kind: 'timed-out' };
@@ -111,10 +114,12 @@ function exited(code: number, stdout: string, stderr = ''): ExecOutcome {
   return { ...OUTPUT, kind: 'exited', code, stdout: bytes.encode(stdout), stderr: bytes.encode(stderr) };
 }
 
-/** Exit code 0 is done, 124 was cut off, anything else failed. */
+/** Exit code 0 is done, 124 was cut off, anything else failed. What it printed is the reason of a wait. */
 const CATALOGUE: Catalogue = {
-  readStep(_step, _stdout, exitCode) {
+  readStep(_step, stdout, exitCode) {
     if (exitCode === 0) return { kind: 'done', note: { code: 'answer', status: 'done', values: {} } };
+    const reason = new TextDecoder().decode(stdout);
+    if (reason !== '') return { kind: 'failed', note: { code: 'answer', status: 'waiting', values: { reason } } };
     return { kind: exitCode === 124 ? 'unknown' : 'failed', note: { code: 'exit', exit: exitCode } };
   },
   lookText: ({ call }) => lookText(call),

@@ -87,6 +87,7 @@ interface Events {
     readonly members: readonly MemberName[];
   };
   'patch-again': Alone;
+  'wait-again': { readonly members: readonly MemberName[] };
   /** Entries that stand in a file now, and no more in the timeline. `hash` is that of the last of them. */
   archived: {
     readonly first: number;

@@ -12,14 +12,14 @@ export const awaitReady: Verb<Call> = {
   timeoutMs: waitedMs,
   proves: 'serving',
   isAskedAgain: true,
+  endsEarly: 'still-behind',
   text,
   look,
 };
 
 /**
- * Not longer than there is hope. Before this step the numbers in the database were corrected; a daemon that starts after that and is
- * behind all the same proves that they were not, as when the database's leader restarted under LXD's hands: the patch file is gone
- * then, and nothing was changed. The first such line may come from a start before; the second can't.
+ * The rows were corrected before this step. A daemon that is behind at two more starts suggests that the correction was lost, so the
+ * wait ends early. That is no proof: the lines may be of earlier starts, and a commit that was cut off may still take effect.
  */
 function text({ waitS }: Call): Body {
   return {

@@ -170,6 +170,8 @@ const WORDS: WordsFor<SentenceCode> = {
   'step-vouched': ({ id, member, by }) => `${id} on ${member}: taken as done by ${by}.`,
   'stage-done': ({ stage, of, title, members }) => `${stage} of ${of}, done: ${title} (${members.join(', ')}).`,
   'patch-again': () => 'The patch file is gone and the rows are unchanged: LXD rolled it back. Writing it again.',
+  'wait-again': ({ members }) =>
+    `LXD on ${listOf(members)} may have failed before the rows were corrected. Waiting for it again.`,
   archived: ({ first, last, file, sha256 }) =>
     `Entries ${first} to ${last} stand in ${file} from now on, with the runs and incidents that they tell of. SHA-256 of that file: ${sha256}.`,
   pruned: ({ runs, left }) =>
