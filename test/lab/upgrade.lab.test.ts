@@ -2,7 +2,7 @@
  * `upgrade` on real daemons, with two real builds of one series: up, planned down, and up again; and what comes in between. However it ends,
  * no instance was stopped, the store is open again, and a cluster that is split has a paused run that says so.
  */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { LONG } from '../support/long.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
@@ -68,6 +68,15 @@ async function expectOn(revision: Revision, end: ConsoleEnd): Promise<void> {
       lab.members.map(({ name }) => name),
     ),
   ).toBe(true);
+  await expectTidy();
+}
+
+/** An end that a person accepts was not verified: snapd may still be at work, and the leader has not heard from everybody yet. */
+async function expectInStepSoon(): Promise<void> {
+  const look = async (): Promise<void> =>
+    expectInStep(await runConsole(optionsOf('alice', 'status lab')), REVISIONS[HIGHER].extensions);
+  await vi.waitFor(look, { timeout: 120_000, interval: 2_000 });
+  expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
   await expectTidy();
 }
 
@@ -141,11 +150,9 @@ describe('what comes in between', () => {
     const { run, state } = lastOf(end, 'run');
     expect(state, describeEnd(end)).toBe('paused');
     expect(cardOf(end)).toMatch(/snapd changed LXD on m3 during the run/);
-    const accepted = await runConsole(optionsOf('bob', `resume ${run} done`, 'status lab'));
-    expect(lastOf(accepted, 'run').state, cardOf(accepted)).not.toBe('paused');
-    expectInStep(accepted, REVISIONS[HIGHER].extensions);
-    expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
-    await expectTidy();
+    const accepted = await runConsole(optionsOf('bob', `resume ${run} done`));
+    expect(lastOf(accepted, 'run').state, cardOf(accepted)).toBe('accepted');
+    await expectInStepSoon();
   });
 
   test('a member dies between two activations: the run pauses, and goes on when it is back', async () => {
@@ -164,11 +171,6 @@ describe('what comes in between', () => {
     expect(cardOf(again)).toContain('1 of 1 instances on m3 ended during the run');
     const accepted = await runConsole(optionsOf('bob', `resume ${run} done`));
     expect(lastOf(accepted, 'run').state, cardOf(accepted)).toBe('accepted');
-    // The leader hears from a member that was off some seconds after that one serves.
-    const findings = async (): Promise<readonly string[]> =>
-      lastOf(await runConsole(optionsOf('alice', 'status lab')), 'status').findings.map(({ kind }) => kind);
-    await expect.poll(findings, { timeout: 120_000 }).toEqual(['in-step']);
-    await expectTidy();
-    expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
+    await expectInStepSoon();
   });
 });
