@@ -28,8 +28,11 @@ function checkChanges(question: EndQuestion, member: MemberName, { changes }: Me
   const since = (changes ?? []).filter(
     (change) => !before.includes(change.id) && !isOurs(change) && !(refreshed && isUndone(change)),
   );
-  const ours = refreshed ? since.findIndex(({ summary }) => MOVES.test(summary)) : -1;
-  const foreign = since.filter((_, index) => index !== ours);
+  const moves = refreshed ? since.filter(({ summary }) => MOVES.test(summary)) : [];
+  // An upgrade installs a file, while LXD's own refresh, which may come first, takes from the store.
+  const isUpgrade = question.plan.upgrade !== undefined;
+  const ours = moves.find(({ summary }) => summary.startsWith('Install') === isUpgrade) ?? moves[0];
+  const foreign = since.filter((change) => change !== ours);
   if (foreign.length === 0) return [];
   return [{ code: 'snap-change', member, changes: foreign.map(({ id }) => id), lasting: true }];
 }
@@ -37,7 +40,7 @@ function checkChanges(question: EndQuestion, member: MemberName, { changes }: Me
 /** What another revision is called, from the store or from a file. */
 const MOVES = /^(?:Refresh "lxd"|Install "lxd" snap)/;
 
-/** The plan moves this member: the first such change since is its own. */
+/** The plan moves this member: one such change since is its own. */
 function isRefreshed({ plan }: EndQuestion, member: MemberName): boolean {
   return plan.stages.some(({ steps }) =>
     steps.some(({ member: on, call }) => on === member && (call.kind === 'refresh' || call.kind === 'install-staged')),

@@ -3,8 +3,9 @@ import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/facts/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { endOf, missing } from '../../support/judging.ts';
-import { observationOf } from '../../support/observation.ts';
+import { observationOf, three } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, plan, requirePlan } from '../../support/planning.ts';
+import { staged } from '../../support/staged.ts';
 
 function change(id: string, summary: string): SnapChange {
   return { id, status: 'Done', summary, spawn: null };
@@ -84,6 +85,19 @@ describe('changes of snapd', () => {
     expect(refreshes('m3', 'Auto: Refresh "lxd" snap')).toEqual(['change 41']);
     expect(refreshes('m3', 'Refresh "core22" snap')).toEqual(['change 41']);
     expect(refreshes('m1', 'Refresh "lxd" snap')).toEqual(['change 41']);
+  });
+
+  test('of two that move a member, the one of another sort than the run’s is named, also where it came first', () => {
+    const named = (made, first, second) => {
+      const changes = [change('41', first), change('42', second)];
+      const end = observationOf({ members: three({ build: '5.21.3' }, { m3: { facts: { changes } } }) });
+      return missing({ plan: made, end }).filter((line) => line.startsWith('snap-change'));
+    };
+    const [refresh, install] = ['Refresh "lxd" snap', 'Install "lxd" snap from file'];
+    const ready = observationOf({ members: three({ build: '5.21.3', ...staged('5.21.4') }) });
+    const first = ['snap-change m3 for good: snapd changed LXD on m3 during the run (change 41).'];
+    expect(named(requirePlan(plan(ready, { strategy: 'upgrade' })), refresh, install)).toEqual(first);
+    expect(named(requirePlan(plan(downgradedOne())), install, refresh)).toEqual(first);
   });
 
   test('that were undone count for nothing on the member that the run refreshes, since it asks again', () => {
