@@ -95,7 +95,10 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
       if (data !== null) said.push(data);
       return { kind: 'delivered', externalId: count() };
     },
-    edit: async (_address, externalId) => ({ kind: 'delivered', externalId }),
+    async edit(_address, externalId, { data }) {
+      if (data !== null) said.push(data);
+      return { kind: 'delivered', externalId };
+    },
   });
   const platforms = ['console', 'slack', 'discord'] as const;
   return {

@@ -67,6 +67,23 @@ test('the newest of the channel is laid ready on every member, and the plan wait
   expect(removed).toBe(0);
 });
 
+test.each([
+  { moment: 'before', inconclusive: 1 },
+  { moment: 'after', inconclusive: 2 },
+])('an inconclusive probe $moment staging is repeated, and the snap is staged once', async ({ inconclusive }) => {
+  let probes = 0;
+  let whole = world.observation;
+  world.beforeProbe = async () => {
+    probes += 1;
+    if (probes === inconclusive + 1) world.observation = whole;
+    if (probes !== inconclusive) return;
+    whole = world.observation;
+    world.observation = observationOf({ members: three({ build: '5.21.2' }, { m2: { facts: { disk: null } } }) });
+  };
+  expect(only(await world.type('alice', 'upgrade prod'), 'plan').strategy).toBe('upgrade');
+  expect({ probes, staged: staged.length }).toEqual({ probes: 3, staged: 3 });
+});
+
 test('all of that is one card, which is edited', async () => {
   const lines = await world.type('alice', 'upgrade prod');
   const ids = lines.filter(({ message }) => /staged|lies ready/.test(message.summary)).map(({ id }) => id);

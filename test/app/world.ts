@@ -11,6 +11,7 @@ import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-stor
 import type { AppDeps, DoctorCheck, Runs } from '../../src/app/call/deps.ts';
 import { documentCommands } from '../../src/app/line/docs.ts';
 import { createInbound } from '../../src/app/door/inbound.ts';
+import { RETRY_PAUSE_MS } from '../../src/app/look/probe-cluster.ts';
 import { createPresent } from '../../src/app/run/present.ts';
 import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import type { Data } from '../../src/domain/data.ts';
@@ -99,8 +100,10 @@ export function createWorld(options: WorldOptions): World {
     store: used,
     clock: { nowMs: () => clock.now, monotonicMs: () => clock.now },
     timers: {
-      sleep: (_ms, signal) =>
+      sleep: (ms, signal) =>
         new Promise((resolve) => {
+          // No test waits for the pause between two probes.
+          if (ms === RETRY_PAUSE_MS) resolve('elapsed');
           sleepers.add(() => resolve('elapsed'));
           signal?.addEventListener('abort', () => resolve('aborted'));
         }),

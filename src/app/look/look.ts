@@ -4,14 +4,15 @@
  */
 import { askedMessage, askingMessage } from '../../chat/views/status.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { diagnose } from '../../domain/diagnose/index.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import type { ClusterObservation } from '../../domain/facts/observation.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import { isPassing } from '../../ports/store.ts';
+import type { ProbeAttempt } from '../../words/cards/status.ts';
 import type { Call } from '../call/call.ts';
 import type { AppDeps } from '../call/deps.ts';
 import { recordLook } from './findings-memory.ts';
+import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.ts';
 
 export interface Look {
   readonly cluster: ClusterConfig;
@@ -26,25 +27,18 @@ export interface Look {
 
 const PROGRESS_AFTER_MS = 2000;
 
-/** `timeoutMs`: upper bound per member, where a plan is to rest on the answers and not a glance. */
-export async function lookAt(
-  call: Call,
-  cluster: ClusterConfig,
-  options: { readonly timeoutMs?: number } = {},
-): Promise<Look> {
+export async function lookAt(call: Call, cluster: ClusterConfig, policy: ProbePolicy = REPORT_POLICY): Promise<Look> {
   const { deps } = call;
   const started = deps.clock.monotonicMs();
   const progress = createProgress(call, cluster);
-  const observation = await deps.prober.probe(cluster, {
-    ...options,
+  const { observation, diagnosis } = await probeCluster(call, cluster, policy, {
     onMember: (member) => progress.answered(member.member, member.reach.kind === 'answered'),
+    onRetry: (number, max) => progress.restart({ number, max }),
   });
   const card = await progress.end();
-  const diagnosis = await readOnce(deps, observation, async () => {
-    const found = diagnose(observation, deps.releases);
-    await recordIfPossible(() => recordLook(deps, cluster, found, observation), deps);
-    return found;
-  });
+  await recordOnce(deps, observation, () =>
+    recordIfPossible(() => recordLook(deps, cluster, diagnosis, observation), deps),
+  );
   return {
     cluster,
     observation,
@@ -61,15 +55,15 @@ export async function lookAt(
   };
 }
 
-/** One look may answer many people: it is diagnosed and written down for the first of them. */
-const READ = new WeakMap<AppDeps, WeakMap<ClusterObservation, Promise<Diagnosis>>>();
+/** One probe may answer many people: it is recorded for the first of them. */
+const RECORDED = new WeakMap<AppDeps, WeakMap<ClusterObservation, Promise<void>>>();
 
-function readOnce(deps: AppDeps, observation: ClusterObservation, read: () => Promise<Diagnosis>): Promise<Diagnosis> {
-  const all = READ.get(deps) ?? new WeakMap<ClusterObservation, Promise<Diagnosis>>();
-  READ.set(deps, all);
-  const known = all.get(observation) ?? read();
-  all.set(observation, known);
-  return known;
+function recordOnce(deps: AppDeps, observation: ClusterObservation, record: () => Promise<void>): Promise<void> {
+  const all = RECORDED.get(deps) ?? new WeakMap<ClusterObservation, Promise<void>>();
+  RECORDED.set(deps, all);
+  const recorded = all.get(observation) ?? record();
+  all.set(observation, recorded);
+  return recorded;
 }
 
 /** A look is worth its answer also where it can't be written down; the person is told of that beside it. */
@@ -84,6 +78,8 @@ async function recordIfPossible(record: () => Promise<void>, { log }: Pick<Call[
 
 interface Progress {
   answered(name: string, ok: boolean): void;
+  /** Every member is probed again. */
+  restart(attempt: ProbeAttempt): void;
   /** Stops, and gives the id of the progress card, null when none was needed. */
   end(): Promise<string | null>;
 }
@@ -95,11 +91,14 @@ function createProgress(call: Call, cluster: ClusterConfig): Progress {
   /** One post or edit at a time, in order; the last one shows the newest state. */
   let sending: Promise<void> = Promise.resolve();
   let waiting = false;
+  let isLate = false;
+  let retry: ProbeAttempt | null = null;
 
   const render = (): Rendered => ({
     message: askingMessage(
       cluster.name,
       [...answers].map(([name, answered]) => ({ name, answered })),
+      retry,
     ),
     data: null,
     interim: true,
@@ -117,7 +116,8 @@ function createProgress(call: Call, cluster: ClusterConfig): Progress {
     sending = sending.then(show);
   };
   const patience = async (): Promise<void> => {
-    if ((await call.deps.timers.sleep(PROGRESS_AFTER_MS, stop.signal)) === 'elapsed') queue();
+    isLate = (await call.deps.timers.sleep(PROGRESS_AFTER_MS, stop.signal)) === 'elapsed';
+    if (isLate) queue();
   };
   const clock = patience();
 
@@ -125,6 +125,11 @@ function createProgress(call: Call, cluster: ClusterConfig): Progress {
     answered(name, ok) {
       answers.set(name, ok);
       if (card !== null) queue();
+    },
+    restart(attempt) {
+      retry = attempt;
+      for (const name of answers.keys()) answers.set(name, null);
+      if (isLate) queue();
     },
     async end() {
       stop.abort();

@@ -4,6 +4,8 @@
  */
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { requireRunId } from '../../domain/base/ids.ts';
+import { type Answer, refusalCodesOf } from '../../domain/planner/answer.ts';
+import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
 import { diagnose } from '../../domain/diagnose/index.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
@@ -11,7 +13,6 @@ import type { Strategy } from '../../domain/strategies/index.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { holdersOf, withoutHolders, type TakenOver } from '../../domain/plan/take-over.ts';
-import { PATIENCE_MS } from '../../engine/look-again.ts';
 import { VERBS } from '../../lxd/verbs/index.ts';
 import { notDone } from '../../words/answers/not-done.ts';
 import { needsRollbackWords } from '../../words/answers/undo.ts';
@@ -23,6 +24,7 @@ import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { entryBy } from '../call/entries.ts';
 import { lookAt, type Look } from '../look/look.ts';
+import { planningPolicy } from '../look/probe-cluster.ts';
 import { findRecommendation } from './recommendation.ts';
 import { ok } from '../../domain/base/result.ts';
 import { expireOld } from './visible-runs.ts';
@@ -76,6 +78,11 @@ export async function recoverAgain(call: Call, { id, cluster, strategy, plan, re
   });
 }
 
+interface Decision {
+  readonly decided: Answer;
+  readonly holders: readonly TakenOver[];
+}
+
 export async function recover(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
   const { deps } = call;
   const title = notDone('recover', cluster.name);
@@ -91,25 +98,26 @@ export async function recover(call: Call, cluster: ClusterConfig, request: Recov
     await call.tell(startsAt.error);
     return;
   }
-  const look = await lookAt(call, cluster, { timeoutMs: PATIENCE_MS });
   const run = requireRunId(deps.ids.runId());
-  const { holders, ...seen } = await seenFor(call, cluster, look, request);
-  const answer = plannedInWords(
-    planRecovery(
-      {
-        ...seen,
-        cluster,
-        releases: deps.releases,
-        strategy: request.strategy,
-        to: request.to,
-        undo: undo.value,
-        instances: request.instances,
-        confirmStop: 'at-approval',
-        run: request.dryRun ? null : run,
-      },
-      VERBS,
-    ),
-  );
+  const planFrom = async (probed: ProbeResult): Promise<Decision> => {
+    const { holders, ...seen } = await seenFor(call, cluster, probed, request);
+    const input: PlanInput = {
+      ...seen,
+      cluster,
+      releases: deps.releases,
+      strategy: request.strategy,
+      to: request.to,
+      undo: undo.value,
+      instances: request.instances,
+      confirmStop: 'at-approval',
+      run: request.dryRun ? null : run,
+    };
+    return { holders, decided: planRecovery(input, VERBS) };
+  };
+  const policy = planningPolicy(async (probed) => refusalCodesOf((await planFrom(probed)).decided));
+  const look = await lookAt(call, cluster, policy);
+  const { holders, decided } = await planFrom(look);
+  const answer = plannedInWords(decided);
   if (answer.kind === 'refusal') return refusePlan(call, cluster, answer.refusal, look.answer);
   const plan: Plan = {
     ...answer.plan,
@@ -128,7 +136,7 @@ export async function recover(call: Call, cluster: ClusterConfig, request: Recov
 async function seenFor(
   { deps }: Call,
   cluster: ClusterConfig,
-  { observation, diagnosis }: Look,
+  { observation, diagnosis }: ProbeResult,
   { takeOver }: RecoverRequest,
 ): Promise<Pick<PlanInput, 'observation' | 'diagnosis'> & { readonly holders: readonly TakenOver[] }> {
   const isHeld = diagnosis.findings.some(({ kind }) => kind === 'held-elsewhere');

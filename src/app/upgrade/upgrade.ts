@@ -4,16 +4,15 @@
  */
 import { joinedMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { type ClusterName, type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
-import { diagnose } from '../../domain/diagnose/index.ts';
 import { shortVersion } from '../../words/cards/values.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Staging } from '../../domain/facts/staging.ts';
 import type { Planned } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalCode, RefusalReason } from '../../domain/plan/refusal.ts';
+import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery } from '../../domain/planner/index.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Rendered } from '../../ports/chat.ts';
-import { PATIENCE_MS } from '../../engine/look-again.ts';
 import { VERBS } from '../../lxd/verbs/index.ts';
 import { notDone } from '../../words/answers/not-done.ts';
 import { mendFirstWords, noTargetNext, noTargetWords, otherFileWords } from '../../words/answers/upgrade.ts';
@@ -26,6 +25,7 @@ import type { AppDeps } from '../call/deps.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { entryBy } from '../call/entries.ts';
 import { lookAt, type Look } from '../look/look.ts';
+import { planningPolicy, probeCluster } from '../look/probe-cluster.ts';
 import { compilePlan, draft, heldBy } from '../run/draft.ts';
 import { expireOld } from '../run/visible-runs.ts';
 import { keepCard, keepStaged, tidyStaged, whileStaging } from '../run/staged.ts';
@@ -78,8 +78,14 @@ interface Prepared extends UpgradeRequest {
 }
 
 async function prepare(call: Call, cluster: ClusterConfig, request: Prepared): Promise<void> {
-  const look = await lookAt(call, cluster, { timeoutMs: PATIENCE_MS });
-  const refusal = refusalBefore(planFor(call, look, { to: request.to, run: null }));
+  const refusalFrom = (probed: ProbeResult): Refusal | null =>
+    refusalBefore(planFor(call, { ...probed, cluster }, { to: request.to, run: null }));
+  const look = await lookAt(
+    call,
+    cluster,
+    planningPolicy((probed) => codesOf(refusalFrom(probed))),
+  );
+  const refusal = refusalFrom(look);
   if (refusal !== null) return refusePlan(call, cluster, refusal, look.answer);
   const target = await findTarget(call.deps, look, request.to);
   if (!target.ok) {
@@ -97,6 +103,10 @@ function refusalBefore(planned: Planned): Refusal | null {
   if (planned.kind === 'plan') return null;
   const reasons = planned.refusal.reasons.filter(({ code }) => code !== 'not-staged');
   return reasons.length === 0 ? null : { ...planned.refusal, reasons };
+}
+
+function codesOf(refusal: Refusal | null): readonly RefusalCode[] {
+  return refusal?.reasons.map(({ code }) => code) ?? [];
 }
 
 type Seen = Pick<Look, 'cluster' | 'observation' | 'diagnosis'>;
@@ -146,10 +156,14 @@ async function stageAndPlan(call: Call, look: Look, target: UpgradeTarget, reque
     await keepStaged(deps.store, cluster.name, deps.clock.nowMs() + KEPT_MS);
     return refusePlan(call, cluster, failed, card.end);
   }
-  const observation = await deps.prober.probe(cluster, { timeoutMs: PATIENCE_MS });
-  const seen = { cluster, observation, diagnosis: diagnose(observation, deps.releases) };
   const run = requireRunId(deps.ids.runId());
-  const planned = planFor(call, seen, { to: target.to, channel: target.channel, run });
+  const planFrom = (probed: ProbeResult): Planned =>
+    planFor(call, { ...probed, cluster }, { to: target.to, channel: target.channel, run });
+  const policy = planningPolicy((probed) => {
+    const answer = planFrom(probed);
+    return answer.kind === 'refusal' ? codesOf(answer.refusal) : [];
+  });
+  const planned = planFrom(await probeCluster(call, cluster, policy));
   if (planned.kind === 'refusal') return refusePlan(call, cluster, withWay(cluster, planned.refusal), card.end);
   const { startsAt, reason } = request;
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };

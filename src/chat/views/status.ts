@@ -15,7 +15,7 @@ import { clockTime, isoTime } from '../../words/cards/values.ts';
 import { describeDuration } from '../../words/spans.ts';
 import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
 import { memberRows } from './members.ts';
-import { STATUS_CARD, askingWords } from '../../words/cards/status.ts';
+import { STATUS_CARD, askingWords, type ProbeAttempt } from '../../words/cards/status.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -72,8 +72,9 @@ export function statusMessage(view: StatusView): Message {
 export function askingMessage(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
+  retry: ProbeAttempt | null = null,
 ): Message {
-  return message(askingWords(cluster, members), 'neutral', []);
+  return message(askingWords(cluster, members, retry), 'neutral', []);
 }
 
 /** What such a card says once the answer stands elsewhere. */

@@ -2,6 +2,7 @@
 import type { FindingWay } from '../finding/finding.ts';
 import type { ClusterName } from '../base/ids.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
 import type { Strategy } from '../strategies/index.ts';
 import type { RefusalSays } from '../says/refusals/index.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
@@ -32,3 +33,8 @@ export type Answer =
       readonly next: Next;
       readonly alternatives: readonly Choice[];
     };
+
+/** Empty for a plan. */
+export function refusalCodesOf(answer: Answer): readonly RefusalCode[] {
+  return answer.kind === 'refusal' ? answer.reasons.map(({ code }) => code) : [];
+}

@@ -46,10 +46,16 @@ export const HOME_PAGE = {
   notLookedAt: () => ': not looked at yet',
 } as const;
 
+export interface ProbeAttempt {
+  readonly number: number;
+  readonly max: number;
+}
+
 /** `answered`: null while that member is waited for. */
 export function askingWords(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
+  retry: ProbeAttempt | null = null,
 ): string {
   const those = (answered: boolean | null, words: (names: string) => string): readonly string[] => {
     const names = members.filter((each) => each.answered === answered).map(({ name }) => name);
@@ -60,5 +66,8 @@ export function askingWords(
     ...those(false, (names) => `${names} did not`),
     ...those(null, (names) => `waiting for ${names}`),
   ];
+  if (retry !== null) {
+    return `${cluster}: the probe was inconclusive, probing again (attempt ${retry.number} of ${retry.max})… ${said.join(', ')}`;
+  }
   return `${cluster}: asking ${plural(members.length, 'member')}… ${said.join(', ')}`;
 }

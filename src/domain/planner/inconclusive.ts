@@ -1,0 +1,92 @@
+/**
+ * Whether another probe a few seconds later could give a different answer. A busy host misses a probe's time limits, and members in a
+ * crash loop are often caught between two states. This only decides on probing again: an inconclusive probe never permits a change.
+ */
+import { isWrapper, newestFatal, WAITING_FOR_LEADER } from '../diagnose/log.ts';
+import type { Diagnosis } from '../diagnose/types.ts';
+import type { ClusterObservation, MemberFacts, MemberObservation } from '../facts/observation.ts';
+import type { Finding } from '../finding/finding.ts';
+import type { RefusalCode } from '../plan/refusal.ts';
+
+export interface ProbeResult {
+  readonly observation: ClusterObservation;
+  readonly diagnosis: Diagnosis;
+}
+
+/** Reasons that stand until a person acts, whatever else the probe missed. */
+const LASTING: ReadonlySet<RefusalCode> = new Set([
+  'auth-failed',
+  'host-key-changed',
+  'sudo-refused',
+  'held-elsewhere',
+  'lxd-missing',
+  'not-a-snap',
+  'not-clustered',
+  'inventory-mismatch',
+  'patch-left-over',
+  'recovery-tarball',
+  'schema-newer',
+  'local-schema-newer',
+  'raft-damaged',
+]);
+
+/** Errors of a start that lost its database leader. They say nothing about the member itself. */
+const LOST_LEADER: ReadonlySet<string> = new Set(['engine_error', ...WAITING_FOR_LEADER]);
+
+/** A daemon that has been starting for less than this is about to serve, wait or fail, in ms. */
+const JUST_STARTED_MS = 60_000;
+
+/** Facts are missing although every member accepted the connection. */
+export function isProbeIncomplete({ observation, diagnosis }: ProbeResult): boolean {
+  return !observation.members.some(isInaccessible) && hasGaps({ observation, diagnosis });
+}
+
+/** `codes`: the reasons of the refusal that the planner derived from this probe. */
+export function isRefusalInconclusive(codes: readonly RefusalCode[], result: ProbeResult): boolean {
+  const { observation, diagnosis } = result;
+  if (codes.some((code) => LASTING.has(code))) return false;
+  if (codes.includes('member-unreachable') && observation.members.some(isInaccessible)) return false;
+  const facts = observation.members.flatMap((member) => member.facts ?? []);
+  return (
+    codes.includes('probe-incomplete') ||
+    hasGaps(result) ||
+    diagnosis.findings.some(isSettling) ||
+    (codes.includes('crash-loop-other-cause') && hasCrashWithoutCause(result)) ||
+    (codes.includes('unknown-version') && facts.some(hasTimedOutPart))
+  );
+}
+
+function hasGaps({ observation, diagnosis }: ProbeResult): boolean {
+  return (
+    observation.members.some(({ reach }) => reach.kind === 'lost') ||
+    diagnosis.findings.some(({ kind }) => kind === 'probe-incomplete')
+  );
+}
+
+/** A connection that was cut, or an answer that could not be read, is worth another try; a refused or silent host is not. */
+function isInaccessible({ reach }: MemberObservation): boolean {
+  return reach.kind !== 'answered' && reach.kind !== 'lost' && reach.kind !== 'garbled';
+}
+
+/** A daemon has just started, or enough voters run and nothing says why they have not elected a leader yet. */
+function isSettling(finding: Finding): boolean {
+  if (finding.kind === 'daemon-down') {
+    return finding.says.of === 'starting' && (finding.says.forMs ?? 0) < JUST_STARTED_MS;
+  }
+  return finding.kind === 'quorum-lost' && finding.says.of === 'apart' && finding.says.trouble === null;
+}
+
+function hasCrashWithoutCause({ observation, diagnosis }: ProbeResult): boolean {
+  const crashing = new Set(
+    diagnosis.members.filter(({ phase }) => phase === 'crash-looping').map(({ member }) => member),
+  );
+  return observation.members.some(({ member, facts }) => {
+    if (facts === null || !crashing.has(member)) return false;
+    const fatal = newestFatal(facts);
+    return fatal === null || isWrapper(fatal) || LOST_LEADER.has(fatal.pattern);
+  });
+}
+
+function hasTimedOutPart({ failedParts }: MemberFacts): boolean {
+  return failedParts.some(({ reason }) => reason === 'timed-out');
+}
