@@ -15,19 +15,27 @@ export const FAILPOINTS = [
 ] as const;
 export type Failpoint = (typeof FAILPOINTS)[number];
 
+interface FailpointStep {
+  readonly id: string;
+  readonly member: string;
+}
+
+/** `step` is null at a failpoint of the run as a whole. */
+type FailpointAction = (step: FailpointStep | null) => void | Promise<void>;
+
 export interface Failpoints {
   /** Called by the engine at that place. */
-  hit(name: Failpoint): Promise<void>;
+  hit(name: Failpoint, step?: FailpointStep): Promise<void>;
   /** Run `action` each time the place is reached, until disarmed: throw to crash there, never resolve to hang. */
-  arm(name: Failpoint, action: () => void | Promise<void>): void;
+  arm(name: Failpoint, action: FailpointAction): void;
   disarm(name: Failpoint): void;
 }
 
 export function createFailpoints(): Failpoints {
-  const armed = new Map<Failpoint, () => void | Promise<void>>();
+  const armed = new Map<Failpoint, FailpointAction>();
   return {
-    async hit(name) {
-      await armed.get(name)?.();
+    async hit(name, step) {
+      await armed.get(name)?.(step ?? null);
     },
     arm(name, action) {
       armed.set(name, action);

@@ -80,6 +80,6 @@ async function look(context: RunContext, step: Step): Promise<LookVerdict> {
 }
 
 async function lookOnce(context: RunContext, step: Step): Promise<LookVerdict> {
-  await context.deps.failpoints.hit('before-look');
+  await context.deps.failpoints.hit('before-look', step);
   return sendLook(context, step);
 }

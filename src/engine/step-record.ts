@@ -11,7 +11,7 @@ import type { Step } from '../domain/run/steps.ts';
 /** Null when an abort was asked for, or the markers' time is over: then nothing begins. */
 export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {
   const { deps, journal } = context;
-  await deps.failpoints.hit('before-intent');
+  await deps.failpoints.hit('before-intent', step);
   if (hasOutlived(context)) return null;
   const at = deps.clock.nowMs();
   const entries = [
@@ -20,7 +20,7 @@ export async function recordIntent(context: RunContext, step: Step): Promise<Run
   const intended = await deps.store.recordIntent({ run: context.id, step: step.id, member: step.member, at, entries });
   if (!intended.ok) return null;
   deps.onChange();
-  await deps.failpoints.hit('after-intent');
+  await deps.failpoints.hit('after-intent', step);
   return intended.value;
 }
 
@@ -32,7 +32,7 @@ export async function recordSent(context: RunContext, run: Run, step: Step, sent
     exitCode: sent.exitCode,
     output: sent.output,
   });
-  await context.deps.failpoints.hit('after-outcome');
+  await context.deps.failpoints.hit('after-outcome', step);
   return settled;
 }
 

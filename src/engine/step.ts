@@ -49,7 +49,7 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
       return state;
     }
     const sent = await sendStep(context, run, step);
-    await context.deps.failpoints.hit('after-exec');
+    await context.deps.failpoints.hit('after-exec', step);
     run = await recordSent(context, intended, step, sent);
     if (sent.kind === 'done' || sent.kind === 'failed') return sent.kind;
     if (sent.kind === 'not-sent') {
