@@ -2,30 +2,39 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { onTheBuild } from './support/on-the-build.ts';
+import { TAGS } from './support/long.ts';
+import { SummaryReporter } from './support/reporter.ts';
 
-/** Found and not listed, so that what leaves the short suite can't be forgotten here. */
-const WITH_LONG_PARTS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
-  .filter((name) => /(?<!\.lab|\.root)\.test\.ts$/.test(name))
-  .filter((name) => readFileSync(new URL(name, import.meta.url), 'utf8').includes("/long.ts'"))
+/** Found rather than listed, so that a test that leaves the short suite cannot be forgotten here. */
+const FILES_WITH_TAGS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((name) => /(?<!\.lab|\.root|\.long)\.test\.ts$/.test(name))
+  .filter((name) => /\btags: |@module-tag /.test(readFileSync(new URL(name, import.meta.url), 'utf8')))
   .map((name) => `test/${name}`);
 
-/**
- * What takes whole recoveries to show, on rehearsal clusters, without root: two installations, two platforms, every repair to its end;
- * and the files that have tests which only this suite registers (`test/support/long.ts`).
- */
-export default defineConfig({
+const EACH_PROJECT = {
   root: fileURLToPath(new URL('..', import.meta.url)),
-  plugins: [onTheBuild()],
+  tags: TAGS,
+  setupFiles: ['test/support/seed.ts'],
+  env: { SUITE: 'long' },
+  // Only ends a test that hangs: the slowest recovery takes half a minute on an idle machine.
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
+};
+
+/** What `npm test` leaves out and needs no root: whole recoveries on simulated clusters, and the tagged tests of other files. */
+export default defineConfig({
+  root: EACH_PROJECT.root,
   test: {
-    include: ['test/**/*.long.test.ts', ...WITH_LONG_PARTS],
+    projects: [
+      { test: { ...EACH_PROJECT, name: 'files', include: ['test/**/*.long.test.ts'] } },
+      { test: { ...EACH_PROJECT, name: 'tagged', include: FILES_WITH_TAGS, tagsFilter: ['long || sampled'] } },
+    ],
+    tags: TAGS,
     globalSetup: ['test/support/build.ts'],
-    setupFiles: ['test/support/seed.ts'],
-    env: { SUITE: 'long' },
+    reporters: [
+      new SummaryReporter({ isExcluded: ({ project, tags }) => project.name === 'tagged' && tags.length === 0 }),
+    ],
     // Each file has one cluster at a time, which keeps a core busy.
     maxWorkers: availableParallelism(),
-    // For what hangs: the slowest recovery takes half a minute on an idle machine.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
   },
 });

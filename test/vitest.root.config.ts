@@ -1,11 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { SummaryReporter } from './support/reporter.ts';
 
 /** What takes root and Debian, but no LXD: the package, installed and started in a copy of this machine. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
     include: ['test/**/*.root.test.ts'],
+    reporters: [new SummaryReporter({ listsTests: true })],
     testTimeout: 900_000,
     hookTimeout: 900_000,
   },

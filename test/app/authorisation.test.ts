@@ -38,33 +38,38 @@ const rows: readonly (readonly [string, Row, Attempt['body']])[] = [
 const REFUSED_ALOUD = new Set(['n', 'o', 'c', 'w', 'e', 'g']);
 const DECISIONS: ReadonlySet<PolicyAction | null> = new Set(['approve', 'break-glass']);
 
-/** The long suite tries every cell; the short one all of the defaults, and the first rows that each other policy changes. */
+/** The short suite has all rows of the defaults and the first rows that each other policy changes; the long suite has the rest. */
 function rowsUnder(policy: PolicyName): typeof rows {
-  if (LONG || policy === 'defaults') return rows;
-  return rows.filter(([, row]) => expectedOf(row, policy) !== row.defaults).slice(0, 4);
+  const changed = rows.filter(([, row]) => expectedOf(row, policy) !== row.defaults);
+  const short = policy === 'defaults' ? rows : changed.slice(0, 4);
+  return rows.filter((row) => short.includes(row) !== LONG);
 }
 
-describe.each(policies)('under the policy %s', (policy) => {
-  test.each(rowsUnder(policy))('%s', async (_name, row, body) => {
-    const letters: string[] = [];
-    for (const name of people) {
-      const done = await attempt({
-        options: POLICIES[policy],
-        requester: PEOPLE.requester,
-        person: PEOPLE[name],
-        stage: row.stage,
-        body,
-      });
-      letters.push(done.letter);
-      const allowed = done.letter === 'y' || done.letter === 'p';
-      if (done.letter === 'y') expect(done.effect, name).toBe(row.effect);
-      if (!allowed) expect(done.effect, name).toBe('nothing');
-      const aloud = DECISIONS.has(row.asks) && REFUSED_ALOUD.has(done.letter) && done.cameToRun;
-      expect(done.refusalsOnRecord, name).toBe(aloud ? 1 : 0);
-    }
-    expect(letters.join(''), people.join(' ')).toBe(expectedOf(row, policy));
-  });
-});
+describe.each(policies.filter((policy) => rowsUnder(policy).length > 0))(
+  'under the policy %s',
+  { tags: 'sampled' },
+  (policy) => {
+    test.each(rowsUnder(policy))('%s', async (_name, row, body) => {
+      const letters: string[] = [];
+      for (const name of people) {
+        const done = await attempt({
+          options: POLICIES[policy],
+          requester: PEOPLE.requester,
+          person: PEOPLE[name],
+          stage: row.stage,
+          body,
+        });
+        letters.push(done.letter);
+        const allowed = done.letter === 'y' || done.letter === 'p';
+        if (done.letter === 'y') expect(done.effect, name).toBe(row.effect);
+        if (!allowed) expect(done.effect, name).toBe('nothing');
+        const aloud = DECISIONS.has(row.asks) && REFUSED_ALOUD.has(done.letter) && done.cameToRun;
+        expect(done.refusalsOnRecord, name).toBe(aloud ? 1 : 0);
+      }
+      expect(letters.join(''), people.join(' ')).toBe(expectedOf(row, policy));
+    });
+  },
+);
 
 describe('the table', () => {
   test('has every command, and none that does not exist', () => {

@@ -230,7 +230,7 @@ describe('any id and any words', () => {
   const before = fc.constantFrom('', '#', '(', '`', '*', '"', '\u201c', '[', '<', '\u200b', '@');
   const after = fc.constantFrom('', ':', ',', '.', ';', ')', '`', '*', '!', '\u2026', '\u200b', ']');
 
-  test('a line that names one never touches another', async () => {
+  test('a line that names one never touches another', { tags: 'sampled' }, async () => {
     open('prod');
     const run = await waitingRun('prod');
     const incident = (await world.store.findRun(run))?.incident;
@@ -252,7 +252,7 @@ describe('any id and any words', () => {
     );
   });
 
-  test('what is typed as a note is in the record, character for character', async () => {
+  test('what is typed as a note is in the record, character for character', { tags: 'sampled' }, async () => {
     open('prod');
     const incident = await openIncident('prod');
     // The console refuses a line whose bytes were no text, and U+FFFD is what they are read as.

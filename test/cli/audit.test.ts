@@ -139,48 +139,53 @@ describe('lockstep audit verify', () => {
     });
   });
 
-  test('names the entry of which any byte of any column was changed', async () => {
-    const whole = readFileSync(file('lockstep.db'));
-    const change = fc.record({
-      column: fc.constantFrom(...COLUMNS),
-      sequence: fc.integer({ min: 1, max: 5 }),
-      at: fc.nat(),
-      to: fc.integer({ min: 0, max: 255 }),
-    });
-    await fc.assert(
-      fc.asyncProperty(change, async ({ column, sequence, at, to }) => {
-        writeFileSync(file('lockstep.db'), whole);
-        let isOther = false;
-        tamper((db) => {
-          const sql = `SELECT typeof(${column}) AS type, CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
-          const cell = db.prepare<[number], { type: string; bytes: Buffer | null }>(sql).get(sequence);
-          const bytes = Buffer.from(cell?.bytes ?? []);
-          const set = (expression: string, value: unknown): void => {
-            db.prepare(`UPDATE timeline SET ${column} = ${expression} WHERE sequence = ?`).run(value, sequence);
-          };
-          if (cell?.bytes == null || bytes.length === 0) {
-            const isNumber = /_at$|^since$|^corrects$/.test(column);
-            set('?', isNumber ? to : String(to));
-            isOther = true;
-            return;
-          }
-          const index = at % bytes.length;
-          isOther = bytes[index] !== to;
-          bytes[index] = to;
-          if (cell.type === 'text') set('CAST(? AS TEXT)', bytes);
-          else {
-            const number = /^-?\d{1,15}$/.test(bytes.toString()) ? Number(bytes.toString()) : to;
-            isOther = number !== Number(Buffer.from(cell.bytes).toString());
-            set('?', number);
-          }
-        });
-        const { code, said } = await verify();
-        expect(code).toBe(isOther ? 1 : 0);
-        if (isOther) expect(said).toContain(`The chain is broken at entry ${sequence}`);
-      }),
-      { numRuns: tries(120) },
-    );
-  }, 60_000);
+  test(
+    'names the entry of which any byte of any column was changed',
+    { tags: 'sampled' },
+    async () => {
+      const whole = readFileSync(file('lockstep.db'));
+      const change = fc.record({
+        column: fc.constantFrom(...COLUMNS),
+        sequence: fc.integer({ min: 1, max: 5 }),
+        at: fc.nat(),
+        to: fc.integer({ min: 0, max: 255 }),
+      });
+      await fc.assert(
+        fc.asyncProperty(change, async ({ column, sequence, at, to }) => {
+          writeFileSync(file('lockstep.db'), whole);
+          let isOther = false;
+          tamper((db) => {
+            const sql = `SELECT typeof(${column}) AS type, CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
+            const cell = db.prepare<[number], { type: string; bytes: Buffer | null }>(sql).get(sequence);
+            const bytes = Buffer.from(cell?.bytes ?? []);
+            const set = (expression: string, value: unknown): void => {
+              db.prepare(`UPDATE timeline SET ${column} = ${expression} WHERE sequence = ?`).run(value, sequence);
+            };
+            if (cell?.bytes == null || bytes.length === 0) {
+              const isNumber = /_at$|^since$|^corrects$/.test(column);
+              set('?', isNumber ? to : String(to));
+              isOther = true;
+              return;
+            }
+            const index = at % bytes.length;
+            isOther = bytes[index] !== to;
+            bytes[index] = to;
+            if (cell.type === 'text') set('CAST(? AS TEXT)', bytes);
+            else {
+              const number = /^-?\d{1,15}$/.test(bytes.toString()) ? Number(bytes.toString()) : to;
+              isOther = number !== Number(Buffer.from(cell.bytes).toString());
+              set('?', number);
+            }
+          });
+          const { code, said } = await verify();
+          expect(code).toBe(isOther ? 1 : 0);
+          if (isOther) expect(said).toContain(`The chain is broken at entry ${sequence}`);
+        }),
+        { numRuns: tries(120) },
+      );
+    },
+    60_000,
+  );
 
   test.each([1, 2, 3, 4])('names entry %i when it was removed', async (sequence) => {
     tamper((db) => db.exec(`DELETE FROM timeline WHERE sequence = ${sequence}`));
@@ -257,30 +262,35 @@ describe('lockstep audit verify', () => {
     expect((await verify('--expect', kept)).code).toBe(1);
   });
 
-  test('any byte of the file: it is noticed, or every list reads as before', async () => {
-    const whole = readFileSync(file('lockstep.db'));
-    const lists = (): unknown => {
-      const audit = openAudit(folder.path);
-      if (!audit.ok) return audit.error.code;
-      const { value: reader } = audit;
-      const queries = [{}, { cluster: PROD }, { run: RUN_A }, { incident: INCIDENT }];
-      try {
-        return queries.map((query) => reader.listTimeline(query));
-      } finally {
-        reader.close();
-      }
-    };
-    const before = lists();
-    await fc.assert(
-      fc.asyncProperty(fc.nat({ max: whole.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
-        const bytes = Buffer.from(whole);
-        bytes[at] = (bytes[at] ?? 0) ^ by;
-        writeFileSync(file('lockstep.db'), bytes);
-        const { code, said } = await verify();
-        if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
-        else expect({ at, code, said }).toEqual({ at, code: 1, said: expect.stringMatching(/broken|damaged/) });
-      }),
-      { numRuns: tries(120) },
-    );
-  }, 120_000);
+  test(
+    'any byte of the file: it is noticed, or every list reads as before',
+    { tags: 'sampled' },
+    async () => {
+      const whole = readFileSync(file('lockstep.db'));
+      const lists = (): unknown => {
+        const audit = openAudit(folder.path);
+        if (!audit.ok) return audit.error.code;
+        const { value: reader } = audit;
+        const queries = [{}, { cluster: PROD }, { run: RUN_A }, { incident: INCIDENT }];
+        try {
+          return queries.map((query) => reader.listTimeline(query));
+        } finally {
+          reader.close();
+        }
+      };
+      const before = lists();
+      await fc.assert(
+        fc.asyncProperty(fc.nat({ max: whole.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
+          const bytes = Buffer.from(whole);
+          bytes[at] = (bytes[at] ?? 0) ^ by;
+          writeFileSync(file('lockstep.db'), bytes);
+          const { code, said } = await verify();
+          if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
+          else expect({ at, code, said }).toEqual({ at, code: 1, said: expect.stringMatching(/broken|damaged/) });
+        }),
+        { numRuns: tries(120) },
+      );
+    },
+    120_000,
+  );
 });

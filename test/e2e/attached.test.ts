@@ -18,7 +18,6 @@ import {
   type Running,
 } from './support/chat-world.ts';
 import type { SlackServer } from '../support/slack/server.ts';
-import { longTest } from '../support/long.ts';
 
 const cleanup: Cleanup = [];
 let slack: SlackServer;
@@ -28,7 +27,7 @@ const as = (person: string, ...more: readonly string[]): readonly string[] => [
   ...more,
 ];
 
-describe.skipIf(process.platform !== 'linux')('a console beside the service', () => {
+describe.skipIf(process.platform !== 'linux')('a console beside the service', { tags: 'long' }, () => {
   beforeAll(async () => {
     const folder = makeTemporaryDirectory();
     const rehearsal = await runRehearsal({ scenario: 'stopped-all', dir: folder.path, idleMs: 0 });
@@ -42,7 +41,7 @@ describe.skipIf(process.platform !== 'linux')('a console beside the service', ()
   });
   afterAll(() => closeAll(cleanup));
 
-  longTest('shows and ends a run that somebody asked for in the chat', async () => {
+  test('shows and ends a run that somebody asked for in the chat', async () => {
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await running.recorder.untilHandled(1);
     const seen = await run(as('ben'), 'runs', 'status rehearsal');
@@ -72,7 +71,7 @@ describe.skipIf(process.platform !== 'linux')('a console beside the service', ()
     expect((await run(as('ben'), 'reject')).code).toBe(0);
   });
 
-  longTest('is told when the service ends under it', async () => {
+  test('is told when the service ends under it', async () => {
     const attached = launch(as('ben'), null);
     attached.child.stdin?.write('help\n');
     await attached.printed(/"kind":"help"/);

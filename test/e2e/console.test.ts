@@ -6,13 +6,12 @@ import { only, dataOf } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
-import { longDescribe, longTest } from '../support/long.ts';
 
 const linux = process.platform === 'linux';
 
 const ORDER = ['approved', 'running', 'succeeded'];
 
-describe.skipIf(!linux)('the console with a rehearsal cluster of its own', () => {
+describe.skipIf(!linux)('the console with a rehearsal cluster of its own', { tags: 'long' }, () => {
   scene(
     'one person asks, another approves in a process of their own, and the cluster is in step',
     async ({ home, as }) => {
@@ -61,7 +60,7 @@ describe.skipIf(!linux)('the console with a rehearsal cluster of its own', () =>
 });
 
 /** These only read, so one cluster is enough: healthy, but for the host key of one member. */
-longDescribe.skipIf(!linux)('the console with a cluster that is there', () => {
+describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'long' }, () => {
   const folder = makeTemporaryDirectory();
   let cluster: Rehearsal;
 
@@ -150,7 +149,7 @@ describe('the command line', () => {
     [['console', '--config', 'absent.yaml'], 'There is no such file'],
   ])('%j ends with 2, one sentence and a next step', endsWith);
 
-  longTest.each([
+  test.each([
     [['consle'], 'Did you mean console?'],
     [['console', '--as', 'a b'], '--as takes a name'],
     [['console', 'extra'], 'no argument'],
@@ -163,7 +162,7 @@ describe('the command line', () => {
     [['help', 'nosuch'], 'no command "nosuch"'],
     [['audit', 'verify', '--data', join(home.path, 'absent')], 'no database'],
     [['rehearsal'], 'a scenario and a directory'],
-  ])('%j ends with 2, one sentence and a next step', endsWith);
+  ])('%j ends with 2, one sentence and a next step', { tags: 'long' }, endsWith);
 
   test('help names every command and every rehearsal scenario', async () => {
     const { code, stdout } = await run(['help']);

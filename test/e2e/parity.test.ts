@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { testParity } from './support/parity-tests.ts';
 
 /** Up to the decision: nothing changes the cluster, so that one is enough. The whole incident is in parity.long.test.ts. */

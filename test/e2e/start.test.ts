@@ -7,7 +7,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { launch, type Running } from './cli.ts';
-import { longTest } from '../support/long.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/src/cli.js', import.meta.url));
 const CLUSTERS = `clusters:
@@ -49,7 +48,7 @@ test('it ends with 2 and says who has the directory', async () => {
   expect(ended.stderr).toContain('in use by process');
 });
 
-longTest('with --wait it says so and waits, until it is told to end', async () => {
+test('with --wait it says so and waits, until it is told to end', { tags: 'long' }, async () => {
   const { child, ended } = start('--wait');
   if (child.stderr === null) throw new Error('the child has no standard error');
   const [said] = (await once(child.stderr, 'data')) as [string];

@@ -3,7 +3,7 @@ import { describe, expect } from 'vitest';
 import { scene } from './support/scene.ts';
 import { openWindow } from './support/window.ts';
 
-describe.skipIf(process.platform !== 'linux')('a terminal that can’t move its cursor', () => {
+describe.skipIf(process.platform !== 'linux')('a terminal that can’t move its cursor', { tags: 'long' }, () => {
   scene('gets no control sequences, and a prompt below each answer', async ({ home }) => {
     const environment = { TERM: 'dumb' };
     const window = openWindow(['console', '--data', home.path, '--as', 'alice'], {

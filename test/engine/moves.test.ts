@@ -90,7 +90,7 @@ const STEPS: readonly (readonly [keyof typeof SITUATIONS, StepKind, string])[] =
   ['planned-downgrade', 'healing-back', 'm1'],
 ];
 
-describe.each(sampleOf(STEPS))('%s, %s on %s', (situation, kind, member) => {
+describe.each(sampleOf(STEPS))('%s, %s on %s', { tags: 'sampled' }, (situation, kind, member) => {
   const at = `${kind}@${member}`;
 
   test.each<[string, Failpoint]>([

@@ -7,7 +7,6 @@ import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
 import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
 import { servingMember, type MemberRoot } from '../support/member-root.ts';
-import { longTest } from '../support/long.ts';
 
 const NAMES = releaseTable.extensionNames('5.21.2');
 const BINARY = buildLxdBinary({ names: NAMES, globalSchema: 73, localSchema: 43, version: '5.21.2' });
@@ -54,7 +53,7 @@ describe('the commands of a member', () => {
     expect(look(root).api).toMatchObject({ serverName: 'm1' });
   });
 
-  longTest('that command line is waited for on a busy host: a snap is slow to start there', () => {
+  test('that command line is waited for on a busy host: a snap is slow to start there', { tags: 'long' }, () => {
     const root = member();
     root.remove('bin/curl');
     root.keepOnly([...NEEDED, 'sqlite3']);

@@ -6,7 +6,6 @@ import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
 import type { MemberFacts } from '../../src/domain/facts/observation.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
-import { longTest } from '../support/long.ts';
 
 const roots: MemberRoot[] = [];
 
@@ -116,14 +115,14 @@ exit 0
     );
   }
 
-  longTest('is looked at again until it is there', () => {
+  test('is looked at again until it is there', { tags: 'long' }, () => {
     const root = crashing();
     writtenAt(root, 2);
     expect(look(root).nodes).toMatchObject({ source: 'disk', rows: [{ id: 1, apiExtensions: 402 }] });
     expect(root.read('sleeps').trim().split('\n')).toHaveLength(2);
   });
 
-  longTest('for a second at most: then the rows are unknown', () => {
+  test('for a second at most: then the rows are unknown', { tags: 'long' }, () => {
     const root = crashing();
     writtenAt(root, 99);
     expect(look(root).nodes).toBeNull();

@@ -11,7 +11,6 @@ import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot, type Ran } from '../support/member-root.ts';
 import { LOG_SAMPLES } from '../support/log-samples.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { LONG, longDescribe, longTest } from '../support/long.ts';
 
 const CURRENT = buildLxdBinary({
   names: releaseTable.extensionNames('5.21.2'),
@@ -73,7 +72,10 @@ function look(root: MemberRoot, known = measured, shell = 'sh'): ParsedMember {
   });
 }
 
-describe.each(LONG ? ['dash', 'bash'] : ['dash'])('the probe text under %s', (shell) => {
+describe('the probe text under dash', () => testProbeText('dash'));
+describe('the probe text under bash', { tags: 'long' }, () => testProbeText('bash'));
+
+function testProbeText(shell: string): void {
   test('finds every fact of a serving member', () => {
     const { facts } = look(member(), new Map(), shell);
     expect(facts.failedParts).toEqual([]);
@@ -129,7 +131,7 @@ describe.each(LONG ? ['dash', 'bash'] : ['dash'])('the probe text under %s', (sh
     expect(calls.filter((call) => call.startsWith('systemctl'))).toHaveLength(1);
     expect(calls.some((call) => call.startsWith('journalctl'))).toBe(false);
   });
-});
+}
 
 describe('what the probe must not do', () => {
   test('it never asks the socket while the unit is not active', () => {
@@ -140,7 +142,9 @@ describe('what the probe must not do', () => {
     expect(root.calls().filter((call) => /^(curl|lxc|lxd) /.test(call))).toEqual([]);
   });
 
-  longTest('it asks nothing public of a member that is not ready, and looks at the restart counter twice', () => {
+  test('it asks nothing public of a member that is not ready, and looks at the restart counter twice', {
+    tags: 'long',
+  }, () => {
     const root = member();
     root.answer('curl.ready.code', '503');
     root.answer('journalctl.-u', `${STARTS}${WAITS}`);
@@ -196,7 +200,7 @@ describe('what the probe must not do', () => {
   });
 });
 
-longDescribe('binaries', () => {
+describe('binaries', { tags: 'long' }, () => {
   test('known ones are not read again and keep their facts', () => {
     const root = member();
     const first = look(root, new Map());
@@ -265,7 +269,7 @@ longDescribe('binaries', () => {
   });
 });
 
-longDescribe('what may be missing', () => {
+describe('what may be missing', { tags: 'long' }, () => {
   test('without curl the command line asks', () => {
     const root = member();
     const text = compileProbe({ nonce: 'nonce' }).replace('command -v curl', 'command -v no-such-command');

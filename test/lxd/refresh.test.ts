@@ -3,7 +3,6 @@ import { afterEach, describe, expect, test } from 'vitest';
 import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
-import { longTest } from '../support/long.ts';
 
 const members = createStepMembers();
 
@@ -86,14 +85,14 @@ describe('a refresh', () => {
     expect(refreshesOf(root)).toEqual([]);
   });
 
-  longTest('is asked for again when another change came between', () => {
+  test('is asked for again when another change came between', { tags: 'long' }, () => {
     const root = onRevision('30131');
     root.put('busy', '');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done' });
     expect(refreshesOf(root).length).toBe(2);
   });
 
-  longTest('whose change fails is asked for once more, and then is a failure', () => {
+  test('whose change fails is asked for once more, and then is a failure', { tags: 'long' }, () => {
     const root = onRevision('30131');
     root.put('status', 'Error\n');
     expect(runStep(root, REFRESH)).toMatchObject({
@@ -195,13 +194,15 @@ esac
     return root;
   }
 
-  longTest('is not held up by an LXD that is deaf while it waits: that is killed after some seconds', () => {
+  test('is not held up by an LXD that is deaf while it waits: that is killed after some seconds', {
+    tags: 'long',
+  }, () => {
     const root = deafWhileItStops('503');
     expect(runStep(root, { ...END, waitS: 25 })).toMatchObject({ status: 'done', values: { revision: '30131' } });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s KILL 4242']);
   });
 
-  longTest('never kills an LXD that serves', () => {
+  test('never kills an LXD that serves', { tags: 'long' }, () => {
     const root = deafWhileItStops('200');
     expect(runStep(root, { ...END, waitS: 13 })).toMatchObject({ status: 'waiting' });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual([]);

@@ -13,7 +13,7 @@ function argumentsSeenBySh(line: string): string[] {
 }
 
 describe('shellQuote', () => {
-  test('gives a word that a real sh reads back byte for byte', () => {
+  test('gives a word that a real sh reads back byte for byte', { tags: 'sampled' }, () => {
     fc.assert(
       fc.property(word, (text) => {
         expect(argumentsSeenBySh(shellQuote(text))).toEqual([text]);
@@ -37,7 +37,7 @@ describe('shellQuote', () => {
 });
 
 describe('shellJoin', () => {
-  test('gives a line whose words a real sh reads back one for one', () => {
+  test('gives a line whose words a real sh reads back one for one', { tags: 'sampled' }, () => {
     fc.assert(
       fc.property(fc.array(word, { minLength: 1, maxLength: 6 }), (argv) => {
         expect(argumentsSeenBySh(shellJoin(argv))).toEqual(argv);

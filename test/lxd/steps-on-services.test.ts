@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMON, type MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
-import { longTest } from '../support/long.ts';
 
 const members = createStepMembers();
 
@@ -29,7 +28,7 @@ describe('stopping', () => {
     expect(lookAt(root, { kind: 'stop-serving', waitS: 5 })).toBe('done');
   });
 
-  longTest('a member that was down already counts as stopped only once no client could start it', () => {
+  test('a member that was down already counts as stopped only once no client could start it', { tags: 'long' }, () => {
     const root = members.stopped();
     const show =
       'case $2 in *.socket) echo "ActiveState=$(cat "$LOCKSTEP_ROOT/sockets")" ;; *) echo ActiveState=inactive ;; esac';
@@ -44,7 +43,7 @@ describe('stopping', () => {
     expect(lookAt(root, { kind: 'stop-not-ready' })).toBe('cannot-tell');
   });
 
-  longTest('one that does not end is waited for, never killed, and the second text waits on', () => {
+  test('one that does not end is waited for, never killed, and the second text waits on', { tags: 'long' }, () => {
     const root = members.serving();
     expect(runStep(root, { kind: 'stop-serving', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(lookAt(root, { kind: 'stop-serving', waitS: 1 })).toBe('cannot-tell');
@@ -79,7 +78,9 @@ describe('stopping', () => {
     ).toEqual(['kill -s STOP 4242', 'systemctl stop snap.lxd.daemon.service', 'kill -s KILL 4242']);
   });
 
-  longTest('one that ended by itself before it stood still is not stopped for it: its successor is', () => {
+  test('one that ended by itself before it stood still is not stopped for it: its successor is', {
+    tags: 'long',
+  }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     const successor = `if [ "$1 $2 $3" = "-s STOP 4242" ] && [ ! -e "$LOCKSTEP_ROOT/turned" ]; then : >"$LOCKSTEP_ROOT/turned"; echo shutdown >"$LOCKSTEP_ROOT/${COMMON}/state"; fi
@@ -135,7 +136,7 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(signals);
   });
 
-  longTest('where the unit can not be stopped, the daemon goes on', () => {
+  test('where the unit can not be stopped, the daemon goes on', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('systemctl.stop.sh', 'case $2 in snap.lxd.daemon.service) exit 1 ;; esac\n');
@@ -146,7 +147,7 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s STOP 4242', 'kill -s CONT 4242']);
   });
 
-  longTest('the word of a sending that was cut off is not waited out', () => {
+  test('the word of a sending that was cut off is not waited out', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('kill.sh', ENDS);
@@ -178,7 +179,7 @@ describe('stopping', () => {
     expect(root.calls().some((call) => call.startsWith('kill'))).toBe(false);
   });
 
-  longTest('LXCFS that died meanwhile is a failure, not a success', () => {
+  test('LXCFS that died meanwhile is a failure, not a success', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('kill.sh', `${ENDS}rm -rf "$LOCKSTEP_ROOT/proc/4100"\n`);
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({
@@ -257,24 +258,23 @@ esac
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
-  longTest('a member that does not become ready in time is still waited for', () => {
+  test('a member that does not become ready in time is still waited for', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(lookAt(root, { kind: 'await-ready', waitS: 1 })).toBe('not-done');
   });
 
-  longTest(
-    'a member that is behind at two starts in a row is waited for no longer: what was written had no effect',
-    () => {
-      const root = members.serving();
-      root.answer('curl.ready.code', '503');
-      const behind =
-        "Error: Failed to initialize global database: failed to ensure schema: this node's version is behind\n";
-      root.answer('journalctl.-u', `=> Starting LXD\n${behind}`);
-      expect(runStep(root, { kind: 'await-ready', waitS: 6 }).values).toMatchObject({ reason: 'not-ready' });
-      root.answer('journalctl.-u', `=> Starting LXD\n${behind}=> Starting LXD\n${behind}`);
-      expect(runStep(root, { kind: 'await-ready', waitS: 60 }).values).toMatchObject({ reason: 'still-behind' });
-    },
-  );
+  test('a member that is behind at two starts in a row is waited for no longer: what was written had no effect', {
+    tags: 'long',
+  }, () => {
+    const root = members.serving();
+    root.answer('curl.ready.code', '503');
+    const behind =
+      "Error: Failed to initialize global database: failed to ensure schema: this node's version is behind\n";
+    root.answer('journalctl.-u', `=> Starting LXD\n${behind}`);
+    expect(runStep(root, { kind: 'await-ready', waitS: 6 }).values).toMatchObject({ reason: 'not-ready' });
+    root.answer('journalctl.-u', `=> Starting LXD\n${behind}=> Starting LXD\n${behind}`);
+    expect(runStep(root, { kind: 'await-ready', waitS: 60 }).values).toMatchObject({ reason: 'still-behind' });
+  });
 });

@@ -15,7 +15,6 @@ import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { SILENT } from '../support/silent-log.ts';
 import { CLI } from '../support/build.ts';
-import { longTest } from '../support/long.ts';
 import ssh2 from 'ssh2';
 
 const COMMON = '"$LOCKSTEP_ROOT/var/snap/lxd/common"';
@@ -128,7 +127,7 @@ describe('texts', () => {
     expect(await run('snap stop lxd', 'm1', false)).toMatchObject({ kind: 'exited', code: 1 });
   });
 
-  longTest('a hanging call ends by its own timeout, and the member answers on', async () => {
+  test('a hanging call ends by its own timeout, and the member answers on', { tags: 'long' }, async () => {
     const stop = `systemctl stop snap.lxd.daemon.unix.socket; kill -TERM "$(cat ${COMMON}/lxd.pid)"; sleep 1`;
 
     expect(outputOf(await run(`${stop}; timeout 1 lxd waitready; echo $?; id -u`, 'm3'))).toBe('124\n0\n');
@@ -154,7 +153,7 @@ describe('stand-ins', () => {
     );
   });
 
-  longTest('snap and systemctl speak as on a real host', async () => {
+  test('snap and systemctl speak as on a real host', { tags: 'long' }, async () => {
     const show = 'systemctl show -p UnitFileState --value snap.lxd.daemon.service snap.lxd.daemon.unix.socket';
     expect(outputOf(await run('snap changes lxd 2>&1', 'm2'))).toBe('no changes found\n');
     expect(outputOf(await run(`snap stop --disable lxd >/dev/null; ${show}`, 'm2'))).toBe('static\n\ndisabled\n');

@@ -10,7 +10,6 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT } from '../support/silent-log.ts';
-import { longTest } from '../support/long.ts';
 
 const OLD = '38767';
 const NEXT = '39480';
@@ -42,7 +41,9 @@ async function run(name: string, text: string): Promise<string> {
     : JSON.stringify(outcome);
 }
 
-longTest('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', async () => {
+test('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', {
+  tags: 'long',
+}, async () => {
   const [first, second] = await Promise.all(['m1', 'm2'].map((name) => run(name, stageText({ revision: NEXT }))));
   expect(first).toMatch(new RegExp(`revision=${NEXT} version=5\\.21\\.5-8f1d0c2 sha256=[0-9a-f]{64} bytes=32000000`));
   expect(second).toBe(first);
@@ -51,7 +52,7 @@ longTest('what Lockstep sends lays a revision ready: the same file everywhere, r
   expect(staged).toMatch(/base=core24\nhas-base=yes\nsnapd-wanted=2\.39\nsnapd=2\.63\n/);
 });
 
-longTest('it is installed from there, and the file of before can be kept', async () => {
+test('it is installed from there, and the file of before can be kept', { tags: 'long' }, async () => {
   const install = `${DIR}
 ln "$LOCKSTEP_ROOT/var/lib/snapd/snaps/lxd_${OLD}.snap" "$d/" && echo linked
 snap ack "$d/lxd_${NEXT}.assert" && snap install --no-wait "$d/lxd_${NEXT}.snap"
@@ -66,7 +67,7 @@ test('snap info names the newest of another track, too', async () => {
   );
 });
 
-longTest('a timer of the host opens a closed store, whoever is gone', async () => {
+test('a timer of the host opens a closed store, whoever is gone', { tags: 'long' }, async () => {
   const text = `snap set system store.access=offline; snap get system store.access
 systemd-run --quiet --unit=lockstep-store --on-active=1s /usr/bin/snap unset system store.access
 while snap get system store.access >/dev/null 2>&1; do sleep 0.1; done; systemctl is-active lockstep-store.timer`;

@@ -1,4 +1,4 @@
-/** The built Lockstep, which is what the tests run. Every suite has this file as its global set-up. */
+/** The built Lockstep, for tests that start it as a process. Tests themselves import `src`. Also the global setup of the suites. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,12 +19,6 @@ export function ensureBuilt(): void {
 
 export function setup(): void {
   ensureBuilt();
-}
-
-/** Where the build has a file of `src` or `commands`; null for any other. */
-export function builtOf(path: string): string | null {
-  const name = path.startsWith(ROOT) ? /^((?:src|commands)\/.*)\.ts$/.exec(path.slice(ROOT.length))?.[1] : undefined;
-  return name === undefined || !existsSync(path) ? null : join(ROOT, 'dist', `${name}.js`);
 }
 
 function newest(paths: readonly string[]): number {

@@ -1,19 +1,20 @@
-/** What takes long and has a shorter test beside it: only `npm run test:long` registers it, so that `npm test` stays short. */
-import { describe, test } from 'vitest';
+/**
+ * How tests are split between `npm test` and `npm run test:long`. A `*.long.test.ts` file belongs to the long suite as a whole; in any
+ * other file, a tag decides. A test that uses the helpers below needs the tag `sampled`, or it never runs at its full size.
+ */
+export const TAGS = [
+  { name: 'long', description: 'Runs in the long suite only.' },
+  { name: 'sampled', description: 'Runs on a sample in the short suite and at full size in the long suite.' },
+];
 
 export const LONG = process.env['SUITE'] === 'long';
 
-const leftOut = Object.assign(() => {}, { each: () => () => {}, skipIf: () => () => {} });
-
-export const longTest = LONG ? test : leftOut;
-export const longDescribe = LONG ? describe : leftOut;
-
-/** How often a property is tried that starts a process or does other costly things each time. */
+/** The number of runs of an expensive property: a fifth in the short suite. */
 export function tries(long: number): number {
   return LONG ? long : Math.ceil(long / 5);
 }
 
-/** Of a long list whose items all take the same way: every tenth in the short suite. */
+/** For a long list of similar cases: every tenth in the short suite, the others in the long suite. */
 export function sampleOf<T>(all: readonly T[]): readonly T[] {
-  return LONG ? all : all.filter((_, index) => index % 10 === 0);
+  return all.filter((_, index) => (index % 10 === 0) !== LONG);
 }

@@ -3,7 +3,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** Program → the package of Debian that has it. */
-export const PROGRAMS = { 'systemd-analyze': 'systemd', promtool: 'prometheus' } as const;
+const PROGRAMS = { 'systemd-analyze': 'systemd', promtool: 'prometheus' } as const;
 
 export function hasProgram(name: keyof typeof PROGRAMS): boolean {
   return (process.env['PATH'] ?? '').split(delimiter).some((folder) => {
@@ -14,4 +14,10 @@ export function hasProgram(name: keyof typeof PROGRAMS): boolean {
       return false;
     }
   });
+}
+
+export function describeMissingPrograms(): readonly string[] {
+  return (Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[])
+    .filter((name) => !hasProgram(name))
+    .map((name) => `Skipped: the checks of deploy/ that need ${name} (Debian package ${PROGRAMS[name]}).`);
 }

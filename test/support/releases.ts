@@ -35,9 +35,16 @@ function releaseOfLine([version, series, extensions, schema, hasFix]: Line): Rel
   return { version, series, lts: LTS.has(series), extensions, schema, localSchema, hasFix };
 }
 
+/** Every diagnosis asks for them again. */
+const NAMES = new Map<string, readonly string[]>();
+
 /** Names shared by all lineages up to 300, then the series' own: `ext_300`, `5.21_301`. */
 export function extensionNamesOf(series: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => SHARED[index] ?? `${series}_${index + 1}`);
+  const key = `${series} ${count}`;
+  const names =
+    NAMES.get(key) ?? Array.from({ length: count }, (_, index) => SHARED[index] ?? `${series}_${index + 1}`);
+  NAMES.set(key, names);
+  return names;
 }
 
 export const RELEASES: ReleaseTable = {

@@ -11,7 +11,6 @@ import type { Action } from '../../../src/chat/message.ts';
 import type { Rendered } from '../../../src/ports/chat.ts';
 import { anyRendered, NASTY } from './support/any-message.ts';
 import { ADA, APPROVERS, BEN, closeAll, OPS, startLive } from './support/live.ts';
-import { longTest } from '../../support/long.ts';
 
 afterEach(closeAll);
 
@@ -264,7 +263,9 @@ describe('over the real library', () => {
     await handed(1);
   });
 
-  longTest('a refused token is not yet, in words, and the doctor says where a new one comes from', async () => {
+  test('a refused token is not yet, in words, and the doctor says where a new one comes from', {
+    tags: 'long',
+  }, async () => {
     const { chat } = await startLive({
       start: false,
       discord: { token: 'AAAAAAAAAAAAAAAAAAAA.bad.token-of-nobody', readyLimitMs: 1500 },

@@ -6,7 +6,7 @@ import type { Rendered } from '../../../src/ports/chat.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { ADA, BEN, closeAll, OPS, startLive } from './support/live.ts';
 import { apiError } from './support/stand-ins.ts';
-import { sampleOf, longTest } from '../../support/long.ts';
+import { sampleOf } from '../../support/long.ts';
 
 afterEach(closeAll);
 
@@ -116,7 +116,9 @@ describe('when Discord is in trouble', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('whatever Discord refuses in a channel, whoever asked there is told, with the reason', async () => {
+  test('whatever Discord refuses in a channel, whoever asked there is told, with the reason', {
+    tags: 'sampled',
+  }, async () => {
     const outcomes: string[] = [];
     const { server, handed } = await startLive({
       handle: async ({ address, deliveryId }, discord) => {
@@ -206,28 +208,25 @@ describe('in a crowd', () => {
     expect(server.violations).toEqual([]);
   });
 
-  longTest(
-    'fifty commands at once, each delivered twice over a socket that drops, are each answered once',
-    async () => {
-      const { server, inbound, handed } = await startLive({
-        handle: async ({ address, deliveryId }, discord) =>
-          void (await discord.post({ ...address, user: ADA }, CARD, deliveryId)),
-      });
-      server.deliverTimes(2);
-      for (let at = 0; at < 50; at += 1) {
-        if (at === 25) server.gateway.drop();
-        server.slash(ADA, OPS, 'status', { cluster: 'prod' });
-      }
-      await handed(50);
-      await server.until(
-        () =>
-          server.messages(OPS, { user: ADA }).filter(({ content }) => content.endsWith('prod is in step')).length ===
-          50,
-      );
-      expect(new Set(inbound.map(({ deliveryId }) => deliveryId)).size).toBe(50);
-      expect(inbound).toHaveLength(50);
-      expect(server.violations).toEqual([]);
-    },
-    20_000,
-  );
+  test('fifty commands at once, each delivered twice over a socket that drops, are each answered once', {
+    tags: 'long',
+  }, async () => {
+    const { server, inbound, handed } = await startLive({
+      handle: async ({ address, deliveryId }, discord) =>
+        void (await discord.post({ ...address, user: ADA }, CARD, deliveryId)),
+    });
+    server.deliverTimes(2);
+    for (let at = 0; at < 50; at += 1) {
+      if (at === 25) server.gateway.drop();
+      server.slash(ADA, OPS, 'status', { cluster: 'prod' });
+    }
+    await handed(50);
+    await server.until(
+      () =>
+        server.messages(OPS, { user: ADA }).filter(({ content }) => content.endsWith('prod is in step')).length === 50,
+    );
+    expect(new Set(inbound.map(({ deliveryId }) => deliveryId)).size).toBe(50);
+    expect(inbound).toHaveLength(50);
+    expect(server.violations).toEqual([]);
+  });
 });

@@ -9,7 +9,6 @@ import type { Surface } from '../../../src/app/door/surface.ts';
 import type { Timers } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog, HOME, RECOVER, startTalk, type Logged } from './support.ts';
-import { longTest } from '../../support/long.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -86,7 +85,7 @@ test('with Slack out of reach, start answers within its limit and says why', asy
   expect(lines.some(({ message }) => message === 'Slack is not connected')).toBe(true);
 });
 
-longTest('a start that fails at first comes about by itself', async () => {
+test('a start that fails at first comes about by itself', { tags: 'long' }, async () => {
   const talk = await startTalk(cleanup, {});
   await talk.chat.stop();
   const lines: Logged[] = [];

@@ -5,7 +5,6 @@ import { SHORTCUT } from '../../../src/adapters/slack/registration.ts';
 import { homeMessage } from '../../../src/chat/views/home.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { freePort, HOME, say, startTalk, type Talk } from './support.ts';
-import { longTest } from '../../support/long.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -158,7 +157,7 @@ test('what comes while it stops is handed over or not acknowledged', async () =>
   expect(inbound.detached.aborted).toBe(true);
 });
 
-longTest('a dropped socket is opened again, and the next command arrives', async () => {
+test('a dropped socket is opened again, and the next command arrives', { tags: 'long' }, async () => {
   const talk = await startTalk(cleanup);
   for (let round = 0; round < 3; round += 1) {
     talk.server.sockets.drop();

@@ -5,7 +5,6 @@ import type { Run } from '../../../src/domain/run/run.ts';
 import { RUN_A, T0 } from '../../contract/store-fixtures.ts';
 import { startStoreProcess, type StoreEvent, type StoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
-import { longTest } from '../../support/long.ts';
 
 let folder: TemporaryDirectory;
 const started: StoreProcess[] = [];
@@ -55,25 +54,24 @@ describe('a process that is killed', { timeout: 90_000 }, () => {
     }
   });
 
-  longTest(
-    'between the commits of runs leaves every run in a whole state, with the entries of each change',
-    async () => {
-      for (const enough of [4, 33, 101]) {
-        const process = start('runs');
-        await process.until((event) => event.kind === 'stage' && process.events.length > enough);
-        await process.kill();
-        const told = process.events.filter((event) => event.kind === 'stage');
-        const store = reopen();
-        for (const run of await store.listRuns({})) await expectWhole(store, run, told);
-        expect((await store.findRun(requireRunId(last(told).run ?? '')))?.id).toBe(last(told).run);
-        expect(store.auditVerify().ok).toBe(true);
-        expect(store.checkHead()).toEqual({ ok: true });
-        await store.close();
-        folder.remove();
-        folder = makeTemporaryDirectory();
-      }
-    },
-  );
+  test('between the commits of runs leaves every run in a whole state, with the entries of each change', {
+    tags: 'long',
+  }, async () => {
+    for (const enough of [4, 33, 101]) {
+      const process = start('runs');
+      await process.until((event) => event.kind === 'stage' && process.events.length > enough);
+      await process.kill();
+      const told = process.events.filter((event) => event.kind === 'stage');
+      const store = reopen();
+      for (const run of await store.listRuns({})) await expectWhole(store, run, told);
+      expect((await store.findRun(requireRunId(last(told).run ?? '')))?.id).toBe(last(told).run);
+      expect(store.auditVerify().ok).toBe(true);
+      expect(store.checkHead()).toEqual({ ok: true });
+      await store.close();
+      folder.remove();
+      folder = makeTemporaryDirectory();
+    }
+  });
 
   test('inside a transaction leaves nothing of it', async () => {
     await reopen().close();

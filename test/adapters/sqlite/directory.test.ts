@@ -5,7 +5,6 @@ import { openStore, type OpenStore, type SqliteStore } from '../../../src/adapte
 import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { startStoreProcess, type StoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
-import { longTest } from '../../support/long.ts';
 
 let folder: TemporaryDirectory;
 const started: StoreProcess[] = [];
@@ -61,7 +60,7 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     expect(existsSync(join(folder.path, 'holder.json'))).toBe(false);
   });
 
-  longTest('processes that alternate go on where the other stopped', async () => {
+  test('processes that alternate go on where the other stopped', { tags: 'long' }, async () => {
     for (let turn = 1; turn <= 3; turn += 1) {
       expect(await start('touch').ended()).toEqual({ code: 0, signal: null });
       const store = requireOpen();
@@ -70,7 +69,7 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     }
   });
 
-  longTest('of several that start at the same moment, each waits for its turn', async () => {
+  test('of several that start at the same moment, each waits for its turn', { tags: 'long' }, async () => {
     const all = [1, 2, 3, 4].map(() => start('touch', { lockWaitMs: 20_000 }));
     const ends = await Promise.all(all.map((process) => process.ended()));
     expect(ends.map((end) => end.code)).toEqual([0, 0, 0, 0]);

@@ -5,7 +5,6 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openDatabase, type Database } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { longTest } from '../../support/long.ts';
 
 let directory: ReturnType<typeof makeTemporaryDirectory>;
 let store: SqliteStore;
@@ -36,7 +35,7 @@ test('a commit waits for the lock without standing still', async () => {
   expect(await store.getMeta('a')).toBe('1');
 });
 
-longTest('it is refused in words when the lock lasts', async () => {
+test('it is refused in words when the lock lasts', { tags: 'long' }, async () => {
   let turns = 0;
   const beat = setInterval(() => (turns += 1), 20);
   await expect(store.setMeta('a', '2')).rejects.toMatchObject({ problem: { code: 'data-busy' } });

@@ -158,18 +158,23 @@ const line = fc.oneof(
 const table = fc.array(line, { minLength: 1, maxLength: 8 }).map((lines) => `${lines.join('\n')}\n`);
 
 describe.skipIf(!sshKeygen)(`ssh-keygen${sshKeygen ? '' : ' (not installed here)'}`, () => {
-  test('finds the same lines for a host, over generated tables', () => {
-    fc.assert(
-      fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
-        const ours = entriesFor(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
-        // As ssh does before it looks; ssh-keygen takes the name as it is, which matters for hashes.
-        const lower = host.toLowerCase();
-        const name = port === 22 ? lower : `[${lower}]:${port}`;
-        expect(ours).toEqual(linesBySshKeygen(text, name));
-      }),
-      { numRuns: tries(150) },
-    );
-  }, 60_000);
+  test(
+    'finds the same lines for a host, over generated tables',
+    { tags: 'sampled' },
+    () => {
+      fc.assert(
+        fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
+          const ours = entriesFor(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
+          // As ssh does before it looks; ssh-keygen takes the name as it is, which matters for hashes.
+          const lower = host.toLowerCase();
+          const name = port === 22 ? lower : `[${lower}]:${port}`;
+          expect(ours).toEqual(linesBySshKeygen(text, name));
+        }),
+        { numRuns: tries(150) },
+      );
+    },
+    60_000,
+  );
 
   test.each([ed, rsa])('prints the same fingerprint', (each) => {
     const path = join(directory, 'key.pub');

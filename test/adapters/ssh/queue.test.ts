@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { useSshHarness } from '../../support/ssh/harness.ts';
 import type { ScriptedExec } from '../../support/ssh/ssh-server.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
-import { longTest } from '../../support/long.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 20_000 };
@@ -96,7 +95,7 @@ describe('execs on many members', () => {
     expect([server.peakLogins(), server.connections.length]).toEqual([4, 20]);
   });
 
-  longTest('work for 128 members at once', async () => {
+  test('work for 128 members at once', { tags: 'long' }, async () => {
     const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
     const transport = harness.transport();
     const outcomes = await Promise.all(

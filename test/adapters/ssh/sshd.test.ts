@@ -8,7 +8,6 @@ import { stderrOf, stdoutOf, useSshHarness } from '../../support/ssh/harness.ts'
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
 import { type Sshd, startSshd, whyNoSshd } from '../../support/ssh/sshd.ts';
 import { realTimers } from '../../support/ssh/system.ts';
-import { longTest } from '../../support/long.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 25_000 };
@@ -68,7 +67,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe(`${body}\n`);
   });
 
-  longTest('drains 50 MB and keeps the cap', async () => {
+  test('drains 50 MB and keeps the cap', { tags: 'long' }, async () => {
     const sshd = await start();
     const before = process.memoryUsage().rss;
     const text = 'head -c 52428800 /dev/zero; exit 9';
@@ -78,7 +77,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(80 * 1024 * 1024);
   });
 
-  longTest('whose session process is killed mid-exec is lost', async () => {
+  test('whose session process is killed mid-exec is lost', { tags: 'long' }, async () => {
     const sshd = await start();
     const transport = harness.transport();
     const outcome = await transport.exec(targetOf(sshd), { text: KILL_SESSION, timeoutMs: 25_000 });
@@ -91,7 +90,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  longTest('for a user without a shell is exited 1, with the words of nologin', async () => {
+  test('for a user without a shell is exited 1, with the words of nologin', { tags: 'long' }, async () => {
     const shell = harness
       .world()
       .writeFile('nologin', '#!/bin/sh\necho This account is currently not available.\nexit 1\n');
@@ -106,12 +105,12 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  longTest('with one login attempt and the wrong key is auth-failed', async () => {
+  test('with one login attempt and the wrong key is auth-failed', { tags: 'long' }, async () => {
     const sshd = await start('MaxAuthTries 1', 'AuthorizedKeysFile none');
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  longTest('that exchanges new session keys all the time still answers', async () => {
+  test('that exchanges new session keys all the time still answers', { tags: 'long' }, async () => {
     const sshd = await start('RekeyLimit 64K');
     const text = 'head -c 1000000 /dev/zero';
     const outcome = await harness.transport().exec(targetOf(sshd), { text, timeoutMs: 25_000 });
@@ -127,7 +126,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe('inside\n');
   });
 
-  longTest('presents all its host keys to a scan', async () => {
+  test('presents all its host keys to a scan', { tags: 'long' }, async () => {
     const sshd = await start();
     const result = await scanHostKeys(
       { label: 'm1', host: sshd.host, port: sshd.port, ssh: targetOf(sshd).ssh },
@@ -146,7 +145,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await transport.exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  longTest('takes a key from a real ssh-agent', async (context) => {
+  test('takes a key from a real ssh-agent', { tags: 'long' }, async (context) => {
     const socket = join(harness.world().directory, 'agent.sock');
     const agent = spawn(OPENSSH_TOOLS.agent, ['-D', '-a', socket], { stdio: ['ignore', 'pipe', 'ignore'] });
     const started = await new Promise<boolean>((resolve) => {

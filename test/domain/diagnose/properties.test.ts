@@ -1,4 +1,8 @@
-/** What holds for every observation, also for one that contradicts itself. */
+/**
+ * What holds for every observation, also for one that contradicts itself.
+ *
+ * @module-tag sampled
+ */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkMove } from '../../../src/domain/diagnose/check-move.ts';

@@ -19,7 +19,7 @@ function refusalOf(planned: ReturnType<typeof plan>): {
   return planned.kind === 'refusal' ? planned.refusal : { next: '', reasons: [] };
 }
 
-describe('the way forward of a refusal, for any observation and strategy', () => {
+describe('the way forward of a refusal, for any observation and strategy', { tags: 'sampled' }, () => {
   const refused = fc.record({ spec: anySpec, strategy: fc.constantFrom(null, ...STRATEGIES) });
 
   test('is a statement to type only where Lockstep would write the rows itself', () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { test } from 'vitest';
 import { stopRehearsal } from '../../../src/rehearsal/ensure.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { attachTimeline } from '../../support/timeline-tail.ts';
 
 interface Scene {
   readonly home: TemporaryDirectory;
@@ -11,11 +12,11 @@ interface Scene {
 }
 
 export const scene = test.extend<Scene>({
-  // oxlint-disable-next-line no-empty-pattern -- the first argument must be a pattern, and this fixture needs no other
-  home: async ({}, use) => {
+  home: async ({ task }, use) => {
     const home = makeTemporaryDirectory();
     await use(home);
     await stopRehearsal(join(home.path, 'rehearsal'));
+    attachTimeline(task, home.path);
     home.remove();
   },
   as: async ({ home }, use) => {

@@ -51,7 +51,7 @@ function onDisk(): Disk {
   return open();
 }
 
-test('whatever happens, in memory', { timeout: 3_600_000 }, async () => {
+test('whatever happens, in memory', { tags: 'sampled', timeout: 3_600_000 }, async () => {
   await fc.assert(
     fc.asyncProperty(SETTING, sequences(), async (setting, sequence) =>
       account(await play(inMemory(), setting, sequence)),
@@ -60,7 +60,7 @@ test('whatever happens, in memory', { timeout: 3_600_000 }, async () => {
   );
 });
 
-test('whatever happens, on disk', { timeout: 3_600_000 }, async () => {
+test('whatever happens, on disk', { tags: 'sampled', timeout: 3_600_000 }, async () => {
   await fc.assert(
     fc.asyncProperty(SETTING, sequences(), async (setting, sequence) =>
       account(await play(onDisk(), setting, sequence)),

@@ -3,7 +3,6 @@ import { App, HTTPReceiver, LogLevel, SocketModeReceiver } from '@slack/bolt';
 import { afterEach, describe, expect, test } from 'vitest';
 import { startSlackServer } from './server.ts';
 import type { SlackServer } from './server.ts';
-import { longTest } from '../long.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -190,7 +189,7 @@ describe.each(MODES)('Bolt in $mode', ({ start }) => {
 });
 
 describe('Socket Mode', () => {
-  longTest('after the socket was dropped and after a recycling, commands arrive again', async () => {
+  test('after the socket was dropped and after a recycling, commands arrive again', { tags: 'long' }, async () => {
     const server = await startServer();
     await startSocketApp(server, 1500);
     server.sockets.drop();

@@ -1,0 +1,105 @@
+/**
+ * The output of every vitest suite: progress, vitest's own report of each failure, a bounded failure report, and one line of counts,
+ * which `.ci/lib.sh` reads. `--reporter=default` lists every file instead.
+ */
+import { relative } from 'node:path';
+import { DefaultReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
+import { type Failure, formatFailures } from './failure-report.ts';
+
+export interface ReporterOptions {
+  /** For suites of few slow tests: a line for each, and whatever they log. */
+  readonly listsTests?: boolean;
+  /** Tests that belong to another suite by their tags. They do not count as skipped. */
+  readonly isExcluded?: (test: TestCase) => boolean;
+  /** What the suite did not run, so that a green result is not read as more than it is. */
+  readonly notes?: readonly string[];
+}
+
+type TestError = NonNullable<ReturnType<TestCase['result']>['errors']>[number];
+type RunEnd = Parameters<DefaultReporter['onTestRunEnd']>;
+
+const PROGRESS_EVERY_MS = 20_000;
+
+export class SummaryReporter extends DefaultReporter {
+  readonly #options: ReporterOptions;
+  #files = 0;
+  #filesDone = 0;
+  #progressAt = performance.now();
+
+  constructor(options: ReporterOptions = {}) {
+    super({ summary: false, silent: options.listsTests === true ? false : 'passed-only' });
+    this.#options = options;
+  }
+
+  override onTestRunStart(specifications: Parameters<DefaultReporter['onTestRunStart']>[0]): void {
+    super.onTestRunStart(specifications);
+    this.#files = specifications.length;
+    this.#filesDone = 0;
+  }
+
+  override onTestCaseResult(test: TestCase): void {
+    super.onTestCaseResult(test);
+    const { state } = test.result();
+    if (state === 'failed') this.log(`FAIL ${nameOf(test)}`);
+    if (state === 'passed' && this.#options.listsTests === true) {
+      this.log(`ok   ${nameOf(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
+    }
+  }
+
+  protected override printTestModule(): void {
+    this.#filesDone += 1;
+    if (this.#options.listsTests === true || performance.now() - this.#progressAt < PROGRESS_EVERY_MS) return;
+    this.#progressAt = performance.now();
+    this.log(`${this.#filesDone} of ${this.#files} test files done`);
+  }
+
+  /** Vitest's summary counts the tests of the other suite as skipped. */
+  override reportTestSummary(): void {}
+
+  override onTestRunEnd(...[modules, unhandled, reason]: RunEnd): void {
+    super.onTestRunEnd(modules, unhandled, reason);
+    const { isExcluded = () => false, notes = [] } = this.#options;
+    const tests = modules.flatMap((module) => [...module.children.allTests()]).filter((test) => !isExcluded(test));
+    const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
+    const failures = [
+      ...modules.flatMap((module) => this.#failuresIn(module)),
+      ...unhandled.map((error) => this.#failureOf('an error outside any test', [error])),
+    ];
+    const skipped = tests.length - count('passed') - count('failed');
+    this.log(failures.length > 0 ? formatFailures(failures) : ['', ...notes].join('\n'));
+    this.log(
+      `Ran ${modules.length} test ${modules.length === 1 ? 'file' : 'files'} in ${formatSeconds(this.end - this.start)}.`,
+    );
+    this.log(`tests: ${count('passed')} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+  }
+
+  /** A file or a suite has errors of its own when it could not be loaded or a hook failed. */
+  #failuresIn(module: TestModule): readonly Failure[] {
+    const broken = [module, ...module.children.allSuites()].filter((suite) => suite.errors().length > 0);
+    return [
+      ...[...module.children.allTests('failed')].map((test) =>
+        this.#failureOf(nameOf(test), test.result().errors ?? [], test.meta().timeline),
+      ),
+      ...broken.map((suite) => this.#failureOf(`${nameOf(suite)} (setup or teardown)`, suite.errors())),
+    ];
+  }
+
+  #failureOf(name: string, [error]: readonly TestError[], timeline: readonly string[] = []): Failure {
+    const frames = (error?.stacks ?? []).filter(({ file }) => !file.includes('node_modules')).slice(0, 3);
+    const places = frames.map(({ file, line }) => `${relative(this.ctx.config.root, file)}:${line}`);
+    return {
+      name,
+      message: `${error?.name ?? 'Error'}: ${error?.message ?? 'no message'}\n${error?.diff ?? ''}`,
+      where: places.length === 0 ? null : `at ${places.join(', from ')}`,
+      timeline,
+    };
+  }
+}
+
+function nameOf(entity: TestCase | TestSuite | TestModule): string {
+  return entity.type === 'module' ? entity.relativeModuleId : `${entity.module.relativeModuleId} > ${entity.fullName}`;
+}
+
+function formatSeconds(ms: number): string {
+  return `${Math.round(ms / 1000)} s`;
+}
