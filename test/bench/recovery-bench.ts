@@ -5,7 +5,7 @@
  * and not judged. Needs root, as the lab does.
  */
 import { performance } from 'node:perf_hooks';
-import { ensureBuilt } from '../support/build.ts';
+import { buildPrograms } from '../matrix/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { judge } from './recovery/judge.ts';
@@ -19,7 +19,7 @@ const RATIO = 1.25;
 
 /** Resolves with whether both limits were met. */
 export async function benchRecovery(rounds: number): Promise<boolean> {
-  ensureBuilt();
+  buildPrograms();
   const lab = await startLab();
   try {
     const operator = await createOperator(lab);

@@ -8,7 +8,7 @@ import type { Revision } from '../lab/machines.ts';
 import { allServing, changesDone, waiting } from '../lab/state.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
-import { describeEnd, lastOf, runUntilPlanned } from '../lab/support/console.ts';
+import { describeEnd, lastOf, runConsole } from '../lab/support/console.ts';
 import { describeRatio, describeSeries, type Series } from './stats.ts';
 import { type Silence, watchSilence } from './upgrade/silence.ts';
 
@@ -69,7 +69,7 @@ async function measure(lab: Lab, way: Way): Promise<Silence> {
 
 async function byLockstep(lab: Lab): Promise<void> {
   const commands = ['upgrade lab', '/as bob', 'approve'];
-  const end = await runUntilPlanned({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
+  const end = await runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
   if (lastOf(end, 'run').state !== 'succeeded') throw new Error(describeEnd(end).slice(-3000));
 }
 

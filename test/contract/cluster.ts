@@ -142,7 +142,7 @@ interface Repaired {
   readonly after: readonly string[];
 }
 
-/** As people do it: alice asks, bob approves, alice looks again. A plan that was drafted on a blurred look is asked for again. */
+/** As people do it: alice asks, bob approves, alice looks again. */
 export async function repairCluster(config: string, repair: Repair): Promise<Repaired> {
   const cluster = requireCluster(config);
   const dataDir = mkdtempSync(join(tmpdir(), 'lockstep-contract-'));
@@ -173,11 +173,8 @@ export async function repairCluster(config: string, repair: Repair): Promise<Rep
     await running.outboxIdle();
   };
   try {
-    for (let look = 1; look <= LOOKS; look += 1) {
-      await say('alice', `recover ${cluster.name} ${repair.line} --reason contract`);
-      await say(...(repair.approval ?? (['bob', 'approve'] as const)));
-      if (lastOf(said, 'run')?.state !== 'stale' && lastOf(said, 'plan') !== undefined) break;
-    }
+    await say('alice', `recover ${cluster.name} ${repair.line} --reason contract`);
+    await say(...(repair.approval ?? (['bob', 'approve'] as const)));
     const run = lastOf(said, 'run');
     await say('alice', `status ${cluster.name}`);
     const after = lastOf(said, 'status')?.findings.map(({ kind }) => kind) ?? [];

@@ -9,8 +9,6 @@ import { newDirectory } from '../lab/support/cluster.ts';
 import { type ConsoleEnd, dataOf, describeEnd, runConsole } from '../lab/support/console.ts';
 
 const BUSY_PER_CORE = 8;
-/** A plan may need a second look, as a person would take it. */
-const MOST_ASKED = 3;
 /** Ends by itself when whoever started it is gone. */
 const BUSY = 'while kill -0 "$1"; do i=0; while [ $i -lt 300000 ]; do i=$((i + 1)); done; done';
 
@@ -24,10 +22,10 @@ export async function runBusy(rounds: number): Promise<boolean> {
       const load = startLoad();
       const begun = Date.now();
       try {
-        const { state, text, asked } = await recoverOnce(lab);
+        const { state, text } = await recoverOnce(lab);
         states.push(state);
         const took = ((Date.now() - begun) / 1000).toFixed(0);
-        process.stdout.write(`${round} of ${rounds}: ${state} after ${took} s, plan ${asked}: ${text}\n`);
+        process.stdout.write(`${round} of ${rounds}: ${state} after ${took} s: ${text}\n`);
       } finally {
         await Promise.all(load.map(stop));
       }
@@ -43,22 +41,14 @@ export async function runBusy(rounds: number): Promise<boolean> {
 interface Recovered {
   readonly state: string;
   readonly text: string;
-  /** How often a plan was asked for. */
-  readonly asked: number;
 }
 
 async function recoverOnce(lab: Lab): Promise<Recovered> {
   const place = { config: lab.configPath, data: newDirectory() };
-  for (let asked = 1; asked <= MOST_ASKED; asked += 1) {
-    const drafted = await runConsole({ ...place, as: 'alice', commands: ['recover lab'] });
-    if (dataOf(drafted, 'plan').length === 0) {
-      process.stdout.write(`  no plan: ${reasonsIn(drafted)}\n`);
-      continue;
-    }
-    const ended = await runConsole({ ...place, as: 'bob', commands: ['approve'] });
-    return { state: dataOf(ended, 'run').at(-1)?.state ?? 'nothing said', text: lastWords(ended), asked };
-  }
-  return { state: 'no plan', text: '', asked: MOST_ASKED };
+  const drafted = await runConsole({ ...place, as: 'alice', commands: ['recover lab'] });
+  if (dataOf(drafted, 'plan').length === 0) return { state: 'no plan', text: reasonsIn(drafted) };
+  const ended = await runConsole({ ...place, as: 'bob', commands: ['approve'] });
+  return { state: dataOf(ended, 'run').at(-1)?.state ?? 'nothing said', text: lastWords(ended) };
 }
 
 function reasonsIn(end: ConsoleEnd): string {

@@ -1,18 +1,15 @@
-/**
- * The faults, as data: in which recovery, at which moment, what happens, and what may come of it. Members answer every command a
- * moment late where a fault has to strike between a step's start and its work.
- */
-import type { Line } from '../lab/support/console.ts';
+/** The faults, as data: in which recovery, at which failpoint, what happens, and what may come of it. */
+import type { HoldPoint } from '../matrix/child.ts';
 import type { World } from './world.ts';
 
 export interface FaultCase {
   readonly name: string;
   readonly scenario: 'downgraded-all' | 'stale-while-serving';
   readonly strategy: 'patch-in-place' | 'stop-patch-start' | 'sql-live';
-  /** The fault strikes once a step of this kind is in this state; `verify` is the moment when the last step is done. */
-  readonly at: { readonly step: string; readonly state: 'started' | 'done' };
-  /** Every command of a member starts so many seconds late. */
-  readonly lateS?: number;
+  /** The fault strikes while the run is held here. */
+  readonly at: HoldPoint;
+  /** Instead, it strikes once the step has reached its member, where it is held before its first line. */
+  readonly isInFlight?: true;
   readonly strike: (world: World, run: PlanOf) => Promise<void> | void;
   /** The process that met the fault is killed after so many seconds, where it would wait for as long as its markers live. */
   readonly killAfterS?: number;
@@ -32,12 +29,12 @@ export interface PlanOf {
   readonly members: readonly string[];
 }
 
-const BACK_UP = { step: 'back-up', state: 'started' } as const;
-const WRITE = { step: 'write-patch', state: 'started' } as const;
-const WRITTEN = { step: 'write-patch', state: 'done' } as const;
+const BACK_UP = { failpoint: 'after-intent', step: 'back-up' } as const;
+const WRITE = { failpoint: 'after-intent', step: 'write-patch' } as const;
+const WRITTEN = { failpoint: 'after-outcome', step: 'write-patch' } as const;
 /** The daemon alone: the monitors of instances run the same binary. */
 const KILL = 'kill -KILL $(cat /var/snap/lxd/common/lxd.pid)';
-const VERIFY = { step: 'remove-patch', state: 'done' } as const;
+const VERIFY = { failpoint: 'before-verify' } as const;
 
 export const FAULTS: readonly FaultCase[] = [
   network('FIN while the patch is written', (world, { writers }) => each(writers, (name) => world.cable(name).fin())),
@@ -49,9 +46,8 @@ export const FAULTS: readonly FaultCase[] = [
     says: /m\d/,
   },
   {
-    ...network('a slow line (0.3 s for every KiB)', (world, { members }) =>
-      each(members, (name) => world.cable(name).pinch(300)),
-    ),
+    ...base('a slow line (0.3 s for every KiB)'),
+    strike: (world, { members }) => each(members, (name) => world.cable(name).pinch(300)),
     at: BACK_UP,
   },
   {
@@ -64,7 +60,6 @@ export const FAULTS: readonly FaultCase[] = [
   {
     ...base('20 MB on standard output before every answer'),
     at: BACK_UP,
-    lateS: 2,
     strike: (world, { members }) => greet(world, members, 'head -c 15000000 /dev/urandom | base64'),
     undo: (world, { members }) => greet(world, members, null),
     ends: ['succeeded'],
@@ -72,7 +67,6 @@ export const FAULTS: readonly FaultCase[] = [
   {
     ...base('the host key changes in the middle'),
     at: WRITE,
-    lateS: 3,
     strike: async (world, { writers }) => {
       for (const name of writers) {
         await world.lab.must(
@@ -97,7 +91,6 @@ export const FAULTS: readonly FaultCase[] = [
   {
     ...base('sudo is withdrawn in the middle'),
     at: WRITE,
-    lateS: 3,
     strike: (world, { writers }) =>
       all(writers, (name) => world.lab.must(name, 'mv /etc/sudoers.d/ops /lab/state/ops')),
     undo: (world, { writers }) => all(writers, (name) => world.lab.must(name, 'mv /lab/state/ops /etc/sudoers.d/ops')),
@@ -107,7 +100,6 @@ export const FAULTS: readonly FaultCase[] = [
   {
     ...base('the disk is full at the backup'),
     at: BACK_UP,
-    lateS: 3,
     strike: (world, { members }) => all(members, (name) => fillUp(world, name)),
     undo: (world, { members }) => all(members, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
     // Nothing was changed yet, so there is nothing to go on with.
@@ -117,7 +109,6 @@ export const FAULTS: readonly FaultCase[] = [
   {
     ...base('the disk is full at the patch'),
     at: WRITE,
-    lateS: 3,
     strike: (world, { writers }) => all(writers, (name) => fillUp(world, name)),
     undo: (world, { writers }) => all(writers, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
     ends: ['paused'],
@@ -147,7 +138,6 @@ export const FAULTS: readonly FaultCase[] = [
     ...base('a member loses its power between stop and start'),
     strategy: 'stop-patch-start',
     at: WRITE,
-    lateS: 3,
     strike: async ({ lab }) => lab.powerCycle('m2'),
     ends: ['paused'],
     says: /m2/,
@@ -175,9 +165,9 @@ export const FAULTS: readonly FaultCase[] = [
     ...base('the serving member is killed while the rows are written'),
     scenario: 'stale-while-serving',
     strategy: 'sql-live',
-    at: { step: 'run-sql', state: 'started' },
-    lateS: 2,
-    strike: async ({ lab }) => void (await lab.sh('m1', `sleep 2; ${KILL}`)),
+    at: { failpoint: 'after-intent', step: 'run-sql' },
+    isInFlight: true,
+    strike: async ({ lab }) => void (await lab.sh('m1', KILL)),
     ends: ['succeeded', 'paused'],
     then: ['succeeded', 'paused'],
   },
@@ -185,7 +175,6 @@ export const FAULTS: readonly FaultCase[] = [
     ...base('somebody starts LXD by hand in the middle'),
     strategy: 'stop-patch-start',
     at: WRITE,
-    lateS: 3,
     strike: async ({ lab }) => {
       await lab.must('m2', 'systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
     },
@@ -212,14 +201,14 @@ function ownTrouble(name: string, strike: FaultCase['strike']): FaultCase {
   return {
     ...base(name),
     strategy: 'stop-patch-start',
-    at: { step: 'stop-not-ready', state: 'done' },
+    at: { failpoint: 'before-intent', step: 'back-up' },
     strike,
     ends: ['succeeded'],
   };
 }
 
 function network(name: string, strike: FaultCase['strike']): FaultCase {
-  return { ...base(name), lateS: 2, strike };
+  return { ...base(name), isInFlight: true, strike };
 }
 
 /** To the last block: what is left after the bulk is filled by writing until it fails. */
@@ -232,7 +221,7 @@ async function fillUp({ lab }: World, name: string): Promise<void> {
 }
 
 /** Runs on each of these members whenever somebody logs in; null takes it away. */
-async function greet({ lab }: World, members: readonly string[], command: string | null): Promise<void> {
+export async function greet({ lab }: World, members: readonly string[], command: string | null): Promise<void> {
   await all(members, (name) =>
     command === null
       ? lab.must(name, 'rm -f /lab/state/greeting')
@@ -249,9 +238,4 @@ function each(names: readonly string[], act: (name: string) => void): void {
 
 async function all(names: readonly string[], act: (name: string) => Promise<unknown>): Promise<void> {
   await Promise.all(names.map(act));
-}
-
-export function strikesAt({ at }: FaultCase): (line: Line) => boolean {
-  return ({ data }) =>
-    data?.kind === 'run' && data.steps.some(({ id, state }) => id.endsWith(at.step) && state === at.state);
 }

@@ -7,6 +7,7 @@ import { DATABASE, REVISIONS } from '../lab/machines.ts';
 import { allServing, rows } from '../lab/state.ts';
 import { impactOf, livesOf, newDirectory } from '../lab/support/cluster.ts';
 import type { Life } from '../matrix/lives.ts';
+import { readTimelineTail } from '../support/timeline-tail.ts';
 import type { FaultReport } from './run-case.ts';
 import type { World } from './world.ts';
 
@@ -20,11 +21,19 @@ export async function runLife(world: World, life: Life): Promise<FaultReport> {
   world.renew();
   await lab.scenario('downgraded-all');
   const before = await livesOf(lab);
-  const wrong = [...(await life.play({ cluster: 'lab', config, dir: newDirectory() })), ...(await stranded(lab))];
+  const dir = newDirectory();
+  const wrong = [...(await life.play({ cluster: 'lab', config, dir })), ...(await stranded(lab))];
   if (JSON.stringify(await livesOf(lab)) !== JSON.stringify(before)) wrong.push('an instance or LXCFS was ended');
   wrong.push(...(await impactOf(lab)));
   const state = wrong.length === 0 ? 'in step' : 'wrong';
-  return { name: life.name, states: [state], card: '', wrong, tookMs: Date.now() - begun };
+  return {
+    name: life.name,
+    states: [state],
+    card: '',
+    wrong,
+    timeline: readTimelineTail(dir),
+    tookMs: Date.now() - begun,
+  };
 }
 
 async function stranded(lab: Lab): Promise<readonly string[]> {

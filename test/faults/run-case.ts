@@ -2,10 +2,18 @@
  * One fault: a recovery that two people want, the fault in the middle of it, and what is true afterwards. Owns the order and the
  * judgement: what may be called a success is what the members themselves say.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { allServing, rows } from '../lab/state.ts';
-import { type ConsoleEnd, dataOf, describeEnd, type Line, runConsole, startConsole } from '../lab/support/console.ts';
-import { type FaultCase, type PlanOf, strikesAt } from './cases.ts';
+import {
+  type ConsoleEnd,
+  dataOf,
+  describeEnd,
+  type HeldConsole,
+  holdConsole,
+  lastOf,
+  runConsole,
+} from '../lab/support/console.ts';
+import { readTimelineTail } from '../support/timeline-tail.ts';
+import { type FaultCase, greet, type PlanOf } from './cases.ts';
 import type { World } from './world.ts';
 
 export interface FaultReport {
@@ -16,6 +24,7 @@ export interface FaultReport {
   readonly card: string;
   /** Each must be empty. */
   readonly wrong: readonly string[];
+  readonly timeline: readonly string[];
   readonly tookMs: number;
 }
 
@@ -25,55 +34,71 @@ export async function runFault(world: World, one: FaultCase): Promise<FaultRepor
   const begun = Date.now();
   world.renew();
   await world.lab.scenario(one.scenario);
-  const late = (seconds: number): Promise<unknown> =>
-    Promise.all(world.lab.members.map(({ name }) => world.lab.slow(name, seconds)));
-  await Promise.all(world.lab.members.map(({ name }) => world.lab.must(name, 'rm -f /lab/state/greeting')));
-  await late(one.lateS ?? 0);
   const asked = `recover lab --strategy ${one.strategy}`;
-  const running = startConsole({ ...place(world), as: 'alice', commands: [asked, '/as bob', 'approve'] });
-  const plan = await running.seen('the plan', ({ data }) => data?.kind === 'plan');
-  const of = planOf(world, plan);
+  const of = planOf(world, await runConsole({ ...place(world), as: 'alice', commands: [asked] }));
+  const held = await holdConsole({ ...place(world), as: 'bob', commands: ['approve'] }, one.at);
   try {
-    await running.seen(`${one.at.step} is ${one.at.state}`, strikesAt(one));
-    await one.strike(world, of);
+    await injectFault(world, one, of, held);
   } catch (error) {
     // It has the data directory, which the next case needs.
-    running.child.kill('SIGKILL');
-    await running.ended;
+    await held.kill();
     await one.undo?.(world, of);
     throw error;
   }
   const { killAfterS } = one;
-  if (killAfterS !== undefined) setTimeout(() => running.child.kill('SIGKILL'), killAfterS * 1000);
-  const first = await running.ended;
+  if (killAfterS !== undefined) setTimeout(() => void held.kill(), killAfterS * 1000);
+  const first = await held.ended;
   const state = stateOf(first);
   const wrong: string[] = [];
-  if (!one.ends.some((each) => each === state)) wrong.push(`it ended ${state}: ${describeEnd(first).slice(-1500)}`);
+  if (!one.ends.some((each) => each === state)) wrong.push(`it ended ${state}: ${describeEnd(first)}`);
   const card = cardOf(first);
   if ((state === 'paused' || state === 'failed') && !one.says.test(card))
     wrong.push(`the card does not say ${String(one.says)}`);
   if (state === 'succeeded') wrong.push(...(await lies(world)));
   await one.undo?.(world, of);
-  await late(0);
   const states = [state];
   if (state !== 'succeeded') {
     for (const each of world.lab.members) world.cable(each.name).mend();
     const second = await goOn(world, state, [asked, '/as bob', 'approve']);
     states.push(stateOf(second));
     if (!one.then.some((each) => each === states[1])) {
-      wrong.push(`after a retry it is ${states[1] ?? ''}: ${cardOf(second)}\n${await storyOf(world)}`);
+      wrong.push(`after a retry it is ${states[1] ?? ''}: ${cardOf(second)}`);
     }
     if (states[1] === 'succeeded') wrong.push(...(await lies(world)));
   }
-  return { name: one.name, states, card, wrong, tookMs: Date.now() - begun };
+  return { name: one.name, states, card, wrong, timeline: readTimelineTail(world.data), tookMs: Date.now() - begun };
+}
+
+/** Lets the run go on afterwards. */
+async function injectFault(world: World, one: FaultCase, of: PlanOf, held: HeldConsole): Promise<void> {
+  if (one.isInFlight !== true) {
+    await one.strike(world, of);
+    void held.release();
+    return;
+  }
+  const { lab } = world;
+  await greet(
+    world,
+    of.writers,
+    'touch /tmp/step-arrived; while [ -e /lab/state/greeting ]; do sleep 0.1; done; rm /tmp/step-arrived',
+  );
+  void held.release();
+  for (const name of of.writers) {
+    await lab.waitUntil(
+      `the step has reached ${name}`,
+      async () => (await lab.sh(name, 'test -e /tmp/step-arrived')).code === 0,
+    );
+  }
+  await one.strike(world, of);
+  await greet(world, of.writers, null);
 }
 
 function place({ config, data }: World): { readonly config: string; readonly data: string } {
   return { config, data };
 }
 
-function planOf(world: World, { data }: Line): PlanOf {
-  const steps = data?.kind === 'plan' ? data.steps : [];
+function planOf(world: World, drafted: ConsoleEnd): PlanOf {
+  const { steps } = lastOf(drafted, 'plan');
   const writers = steps.filter(({ id }) => /write-patch|run-sql/.test(id)).map(({ member }) => member);
   return { writers: [...new Set(writers)], members: world.lab.members.map(({ name }) => name) };
 }
@@ -85,7 +110,7 @@ function stateOf(end: ConsoleEnd): string {
 /** A run that was left running is taken up by the next process; a paused one takes a person's word, a failed one a new plan. */
 async function goOn(world: World, state: string, anew: readonly string[]): Promise<ConsoleEnd> {
   if (state === 'failed') {
-    await untilPlanned(world, anew[0] ?? '');
+    await waitUntilBehindAgain(world);
     return runConsole({ ...place(world), as: 'alice', commands: [...anew] });
   }
   if (state !== 'paused') {
@@ -96,11 +121,12 @@ async function goOn(world: World, state: string, anew: readonly string[]): Promi
 }
 
 /** Daemons that failed because of the fault say so last, and are not patched: at their next start they fail for their first reason. */
-async function untilPlanned(world: World, asked: string): Promise<void> {
-  for (let look = 0; look < 20; look += 1) {
-    const end = await runConsole({ ...place(world), as: 'alice', commands: [`${asked} --dry-run`] });
-    if (dataOf(end, 'plan').length > 0) return;
-    await sleep(3000);
+async function waitUntilBehindAgain({ lab }: World): Promise<void> {
+  const lastError = 'journalctl --no-pager -o cat -u snap.lxd.daemon | grep Error: | tail -n 1';
+  for (const { name } of lab.members) {
+    await lab.waitUntil(`${name} fails on its version again`, async () =>
+      (await lab.sh(name, lastError)).stdout.includes('version is behind'),
+    );
   }
 }
 
@@ -117,14 +143,6 @@ async function lies({ lab, config, data }: World): Promise<readonly string[]> {
     .flatMap(({ entries }) => entries)
     .some(({ kind }) => kind === 'verified');
   return verified ? wrong : [...wrong, 'it was called a success without a verification'];
-}
-
-/** The end of the timeline: the data directory is gone when somebody asks why a case went wrong. */
-async function storyOf(world: World): Promise<string> {
-  const asked = await runConsole({ ...place(world), as: 'alice', commands: ['timeline lab'] });
-  return dataOf(asked, 'timeline')
-    .flatMap(({ entries }) => entries.map(({ text }) => `        ${text}`))
-    .join('\n');
 }
 
 /** The words of the last card of the run. */

@@ -5,8 +5,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { allServing, rows, serving } from './state.ts';
-import { livesOfMembers, newDirectory, removeDirectories } from './support/cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf, runConsole, runUntilPlanned } from './support/console.ts';
+import { cleanUpTest, livesOfMembers, newDirectory } from './support/cluster.ts';
+import { type ConsoleEnd, describeEnd, lastOf, runConsole } from './support/console.ts';
 
 const LIVING = ['m1', 'm2'];
 const RECOVER = 'recover lab --strategy unblock-dead-row';
@@ -18,7 +18,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -41,7 +41,7 @@ test.each([
   const lives = await livesOfMembers(lab, LIVING);
 
   expect(codes(await say('alice', 'recover lab'))).toContain('member-unreachable');
-  const asked = await runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands: [RECOVER] });
+  const asked = await runConsole({ config: lab.configPath, data, as: 'alice', commands: [RECOVER] });
   const plan = lastOf(asked, 'plan');
   expect(plan, describeEnd(asked)).toMatchObject({ strategy: 'unblock-dead-row', recommended: false });
   expect(plan.steps.map(({ member }) => member)).not.toContain('m3');
@@ -72,7 +72,7 @@ test.each([
 test('a member that has come back is not dead any more: what was approved is stale', async () => {
   data = newDirectory();
   await lab.scenario('dead-row-waiting');
-  const asked = await runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands: [RECOVER] });
+  const asked = await runConsole({ config: lab.configPath, data, as: 'alice', commands: [RECOVER] });
   expect(lastOf(asked, 'plan')).toMatchObject({ strategy: 'unblock-dead-row' });
   await lab.powerOn('m3');
   const ended = await say('carol', 'approve --break-glass "it is dead"');

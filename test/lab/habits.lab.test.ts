@@ -5,8 +5,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { journalSays } from './state.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories } from './support/cluster.ts';
-import { describeEnd, lastOf, runUntilPlanned } from './support/console.ts';
+import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
+import { describeEnd, lastOf, runConsole } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
@@ -16,7 +16,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -28,7 +28,7 @@ test('a crash loop with a new LXCFS at each start is healed, looked at without a
   for (const member of MEMBERS) await lab.must(member, 'echo ipv4 > /root/.curlrc; echo yes > /lab/state/new-lxcfs');
   const data = newDirectory();
   const commands = ['status lab', 'status lab', 'recover lab', '/as bob', 'approve', 'status lab'];
-  const ended = await runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands });
+  const ended = await runConsole({ config: lab.configPath, data, as: 'alice', commands });
   for (const member of MEMBERS) await lab.must(member, 'rm /root/.curlrc');
 
   expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ strategy: 'patch-in-place', state: 'succeeded' });

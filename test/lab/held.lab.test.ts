@@ -1,8 +1,8 @@
 /** The marker of another installation, on real hosts with real sudo: it keeps a repair out, and gives way once its deadline has passed. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
-import { newDirectory, removeDirectories } from './support/cluster.ts';
-import { describeEnd, lastOf, runConsole, runUntilPlanned } from './support/console.ts';
+import { cleanUpTest, newDirectory } from './support/cluster.ts';
+import { describeEnd, lastOf, runConsole } from './support/console.ts';
 import { expectHealed } from './support/healed.ts';
 
 const MARKER = '/var/snap/lxd/common/lockstep/marker';
@@ -14,7 +14,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -39,7 +39,7 @@ test('a held cluster is refused by name, and taken over after the deadline', asy
     text: expect.stringContaining('installation elsewhere-1 for its run r999999'),
   });
   await place(-1);
-  await runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands: ['recover lab'] });
+  await runConsole({ config: lab.configPath, data, as: 'alice', commands: ['recover lab'] });
   const ended = await say('bob', 'approve');
   expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
   await expectHealed(lab, 313);

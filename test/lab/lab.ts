@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { renderClustersYaml } from './clusters-yaml.ts';
 import { Machines } from './machines.ts';
 import { reachScenario, type ScenarioName } from './scenarios.ts';
+import { setUpCluster } from './setup.ts';
 import { defaultPlace, type LabPlace, PlaceTaken, requireLabScript } from './shell.ts';
 
 /** 10.77.10 to 10.77.209. */
@@ -29,7 +30,11 @@ export interface LabOptions {
  * Start a lab: when this resolves, every member is ONLINE on revision 502 and refreshes are held. It goes away with this process at
  * the latest, however that ends.
  */
-export async function startLab(options: LabOptions = {}): Promise<Lab> {
+export function startLab(options: LabOptions = {}): Promise<Lab> {
+  return setUpCluster('starting the lab', () => startInFreePlace(options));
+}
+
+async function startInFreePlace(options: LabOptions): Promise<Lab> {
   await sweepLeftovers();
   for (const place of options.places ?? placesInTurn()) {
     const lab = new Lab(place, options.members ?? 3);
@@ -93,17 +98,22 @@ export class Lab extends Machines {
   }
 
   /** Bring every member back to where it was at the end of `up`, whatever has happened since. */
-  async reset(): Promise<void> {
-    if (!this.pristine) {
-      await requireLabScript(this.place, ['reset']);
-      this.pristine = true;
-    }
+  reset(): Promise<void> {
+    return setUpCluster('resetting the lab', () => this.#restore());
   }
 
   /** From a healthy cluster into a named state. Resolves with one line of what is true, once it is. */
-  async scenario(name: ScenarioName): Promise<string> {
-    await this.reset();
-    return reachScenario(this, name);
+  scenario(name: ScenarioName): Promise<string> {
+    return setUpCluster(`reaching the scenario ${name}`, async () => {
+      await this.#restore();
+      return reachScenario(this, name);
+    });
+  }
+
+  async #restore(): Promise<void> {
+    if (this.pristine) return;
+    await requireLabScript(this.place, ['reset']);
+    this.pristine = true;
   }
 }
 

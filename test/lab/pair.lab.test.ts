@@ -6,9 +6,9 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
-import { allServing, changesDone, crashLooping, lxcList, rows, serving, waiting, withShortStops } from './state.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories } from './support/cluster.ts';
-import { describeEnd, lastOf, runUntilPlanned } from './support/console.ts';
+import { changesDone, crashLooping, rows, serving, waiting, waitUntilSettled, withShortStops } from './state.ts';
+import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
+import { describeEnd, lastOf, runConsole } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 
 const [LOWER, HIGHER] = ['502', '503'] as const satisfies readonly Revision[];
@@ -22,7 +22,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -40,7 +40,7 @@ interface Wanted {
 async function recover({ finding, line = '', strategy, to }: Wanted): Promise<void> {
   const lives = await livesOf(lab);
   const commands = ['status lab', `recover lab ${line}`, '/as bob', 'approve', 'status lab'];
-  const ended = await runUntilPlanned({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
+  const ended = await runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
   const [first] = ended.lines.flatMap(({ data }) => (data?.kind === 'status' ? [data.findings[0]?.kind] : []));
   expect(first, describeEnd(ended)).toBe(finding);
   expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ strategy, state: 'succeeded' });
@@ -56,9 +56,7 @@ async function recover({ finding, line = '', strategy, to }: Wanted): Promise<vo
 /** Forward by hand, as whoever upgrades all members side by side. */
 async function upgradeAll(): Promise<void> {
   await lab.refresh(ALL, HIGHER);
-  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, ALL));
-  await lab.waitUntil('all serve', () => allServing(lab, ALL));
-  await lab.waitUntil('all are ONLINE', () => lxcList(lab, 'm1', ALL, 'ONLINE'));
+  await waitUntilSettled(lab);
 }
 
 async function downgradeAll(): Promise<void> {

@@ -8,16 +8,8 @@ import { REPAIRS } from '../contract/cluster-expected.ts';
 import { type Lab, startLab } from './lab.ts';
 import { isScenarioName } from './scenarios.ts';
 import { allServing, healing, rows, setHealing } from './state.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories, writeConfig, writtenOn } from './support/cluster.ts';
-import {
-  type ConsoleEnd,
-  dataOf,
-  type DataOf,
-  describeEnd,
-  lastOf,
-  runConsole,
-  runUntilPlanned,
-} from './support/console.ts';
+import { cleanUpTest, impactOf, livesOf, newDirectory, writeConfig, writtenOn } from './support/cluster.ts';
+import { type ConsoleEnd, dataOf, type DataOf, describeEnd, lastOf, runConsole } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 import { expectNothingLeft } from './support/traces.ts';
 
@@ -30,7 +22,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -39,11 +31,6 @@ afterAll(async () => {
 /** One process of Lockstep on this test's data directory. */
 function say(as: string, ...commands: readonly string[]): Promise<ConsoleEnd> {
   return runConsole({ config: lab.configPath, data, as, commands });
-}
-
-/** The same, for what begins with a recovery. */
-function recover(...commands: readonly string[]): Promise<ConsoleEnd> {
-  return runUntilPlanned({ config: lab.configPath, data, as: 'alice', commands });
 }
 
 async function begin(scenario: string): Promise<void> {
@@ -60,7 +47,7 @@ describe('all members were downgraded', () => {
   test('two people, two processes: patched in place, and no instance notices', async () => {
     await begin('downgraded-all');
     const lives = await livesOf(lab);
-    const asked = await recover('recover lab --reason "after the downgrade"');
+    const asked = await say('alice', 'recover lab --reason "after the downgrade"');
     const plan = lastOf(asked, 'plan');
     expect(plan).toMatchObject({ strategy: 'patch-in-place', recommended: true });
     expect(asked.code).toBe(0);
@@ -84,7 +71,8 @@ describe('all members were downgraded', () => {
   test('stopped, patched and started as the classical runbook says, in one process, instances kept', async () => {
     await begin('downgraded-all');
     const lives = await livesOf(lab);
-    const ended = await recover(
+    const ended = await say(
+      'alice',
       'recover lab --strategy stop-patch-start --instances keep',
       '/as bob',
       'approve',
@@ -104,7 +92,7 @@ describe('all members were downgraded', () => {
     const both = lab.clustersYaml.replace('approvers: [console:bob]', 'approvers: [console:alice, console:bob]');
     const config = await writeConfig(both);
     const commands = ['recover lab', 'approve', 'runs'];
-    const own = await runUntilPlanned({ config, data, as: 'alice', commands });
+    const own = await runConsole({ config, data, as: 'alice', commands });
     expect(lastOf(own, 'refusal').reasons.map(({ code }) => code)).toEqual(['own-approval']);
     expect(lastOf(own, 'runs').runs.map(({ state }) => state)).toEqual(['awaiting-approval']);
     expect(own.code).toBe(0);
@@ -124,7 +112,7 @@ describe('all members were downgraded', () => {
 
 test('healing was on: off by the same file, and back to what it was once the end is verified', async () => {
   await begin('healing-on');
-  const ended = await recover('recover lab', '/as bob', 'approve', 'status lab');
+  const ended = await say('alice', 'recover lab', '/as bob', 'approve', 'status lab');
   expect(lastOf(ended, 'plan').steps.map(({ id }) => id)).toContain('6-healing-back');
   expect(lastRun(ended), describeEnd(ended)).toMatchObject({ strategy: 'patch-in-place', state: 'succeeded' });
   expectInStep(ended);
@@ -134,7 +122,7 @@ test('healing was on: off by the same file, and back to what it was once the end
 
 test('all members are stopped: patched and started together', async () => {
   await begin('stopped-all');
-  const ended = await recover('recover lab', '/as bob', 'approve', 'status lab');
+  const ended = await say('alice', 'recover lab', '/as bob', 'approve', 'status lab');
   expect(lastOf(ended, 'plan')).toMatchObject({ strategy: 'stop-patch-start', recommended: true });
   expect(lastRun(ended), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
   expect(ended.code).toBe(0);
@@ -155,7 +143,7 @@ describe('somebody serves', () => {
     const lives = await livesOf(lab);
     // The contract names the version that the rehearsal's members keep; those of the lab keep 5.0.1.
     const line = repair.line.replace('5.21.2', '5.0.1');
-    const ended = await recover(`recover lab ${line}`, '/as bob', 'approve', 'status lab');
+    const ended = await say('alice', `recover lab ${line}`, '/as bob', 'approve', 'status lab');
     expect(lastOf(ended, 'plan')).toMatchObject({ strategy: repair.strategy });
     expect(lastRun(ended), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
     expect(ended.code).toBe(0);

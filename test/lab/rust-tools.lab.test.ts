@@ -7,8 +7,8 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { fetchRustTools, type Lab, startLab } from './lab.ts';
 import type { ScenarioName } from './scenarios.ts';
 import { healing, setHealing } from './state.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories } from './support/cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf, runUntilPlanned } from './support/console.ts';
+import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
+import { type ConsoleEnd, describeEnd, lastOf, runConsole } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 
 const RULE = readFileSync(new URL('../../deploy/sudoers', import.meta.url), 'utf8');
@@ -19,7 +19,7 @@ beforeAll(async () => {
   lab = await startLab({ tools: await fetchRustTools() });
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -31,7 +31,7 @@ async function begin(scenario: ScenarioName): Promise<void> {
 }
 
 function say(...commands: readonly string[]): Promise<ConsoleEnd> {
-  return runUntilPlanned({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
+  return runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
 }
 
 test('a member has these tools and no others', async () => {

@@ -10,7 +10,6 @@ import {
   crashLooping,
   dies,
   hangs,
-  heardSince,
   intoRevision,
   journalSays,
   lxcList,
@@ -19,6 +18,7 @@ import {
   setHealing,
   stopSnaps,
   waiting,
+  waitUntilSettled,
   withShortStops,
 } from './state.ts';
 
@@ -108,9 +108,7 @@ async function downgradedAll(lab: Machines, names: readonly string[]): Promise<s
 async function upgraded(lab: Machines, names: readonly string[]): Promise<string> {
   await intoRevision(lab, names, '501');
   await lab.refresh(names, '502');
-  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, names));
-  await lab.waitUntil('all serve', () => allServing(lab, names));
-  await lab.waitUntil('every heartbeat is from after that', await heardSince(lab, names[0] ?? 'm1'));
+  await waitUntilSettled(lab);
   return 'all members are ONLINE on 502, and keep 501';
 }
 

@@ -68,11 +68,23 @@ export async function lxcList(lab: Machines, from: string, names: readonly strin
   return names.every((name) => lines.some((line) => line.startsWith(`${name},`) && line.includes(`,${state},`)));
 }
 
-/** Whether the cluster has heard of every member since now: ONLINE alone may rest on a heartbeat from before a restart. */
-export async function heardSince(lab: Machines, from: string): Promise<() => Promise<boolean>> {
-  const now = Number(await lab.must(from, 'date +%s'));
-  const older = `SELECT 'older=' || COUNT(*) FROM nodes WHERE CAST(strftime('%s', heartbeat) AS INTEGER) <= ${now}`;
-  return async () => (await lab.sh(from, `timeout 10 lxd sql global "${older}"`)).stdout.includes('older=0 ');
+/** Waits for a new heartbeat of each of these members: ONLINE alone may rest on one from before a restart. */
+export async function waitForHeartbeats(lab: Machines, names: readonly string[]): Promise<void> {
+  const [from = 'm1'] = names;
+  // The members' daemons share this machine's clock.
+  const now = Math.floor(Date.now() / 1000);
+  const older = `SELECT 'older=' || COUNT(*) FROM nodes WHERE name IN ('${names.join("','")}') AND CAST(strftime('%s', heartbeat) AS INTEGER) <= ${now}`;
+  await lab.waitUntil('each member has a new heartbeat', async () =>
+    (await lab.sh(from, `timeout 10 lxd sql global "${older}"`)).stdout.includes('older=0 '),
+  );
+}
+
+/** Waits until snapd is idle and every member serves and has a new heartbeat, as read on the members themselves. */
+export async function waitUntilSettled(lab: Machines): Promise<void> {
+  const names = lab.members.map(({ name }) => name);
+  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, names));
+  await lab.waitUntil('all serve', () => allServing(lab, names));
+  await waitForHeartbeats(lab, names);
 }
 
 /** The nodes table as a member with a leader has it. */

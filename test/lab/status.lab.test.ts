@@ -1,11 +1,12 @@
 /** Every scenario through the console: what `status` finds, what `explain` proves, and whether a recovery is offered or refused. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { requireCluster } from '../contract/cluster.ts';
 import { EXPECTED, OFFERS } from '../contract/cluster-expected.ts';
 import { offersOf } from '../contract/offers.ts';
 import { type Lab, startLab } from './lab.ts';
 import { SCENARIO_NAMES, type ScenarioName } from './scenarios.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories, writtenOn } from './support/cluster.ts';
+import { waitForHeartbeats } from './state.ts';
+import { impactOf, livesOf, newDirectory, cleanUpTest, writtenOn } from './support/cluster.ts';
 import { type ConsoleEnd, dataOf, type DataOf, describeEnd, lastOf, runConsole } from './support/console.ts';
 import { MEMBERS } from './support/expected.ts';
 import { expectNothingLeft } from './support/traces.ts';
@@ -16,42 +17,24 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
+afterEach(cleanUpTest);
+
 afterAll(async () => {
   await lab.down();
-  removeDirectories();
 });
 
 function ask(...commands: readonly string[]): Promise<ConsoleEnd> {
   return runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
 }
 
-/**
- * On a busy host a look may end before all have answered, and a new leader has not sent its heartbeats yet. It says so, and to look
- * again, which is what its user would do.
- */
-async function lookUntilWhole(name: ScenarioName, ...commands: readonly string[]): Promise<ConsoleEnd> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    const end = await ask(...commands);
-    const { findings, members } = lastOf(end, 'status');
-    const reasons = dataOf(end, 'refusal').flatMap((refusal) => refusal.reasons);
-    const said = [...seen(name, findings).map(([kind]) => kind), ...reasons.map(({ code }) => code)];
-    const expected = [EXPECTED[name]?.plan].flat();
-    const whole =
-      !said.some((kind) => PASSING.has(kind) && !expected.includes(kind)) &&
-      !members.some(({ reachable, daemon }) => reachable && daemon === 'unknown');
-    if (whole || Date.now() > deadline) return end;
-  }
+/** A member in a crash loop can lead the database for a few seconds and sends no heartbeats, so their age is left to chance. */
+function allServe(name: ScenarioName): boolean {
+  return MEMBERS[name].every(({ reachable, daemon }) => !reachable || daemon === 'serving');
 }
 
-const PASSING = new Set(['probe-incomplete', 'heartbeat-stale']);
-const PATIENCE_MS = 90_000;
-
-/** A member in a crash loop can lead the database for its seconds, and sends no heartbeats: whether they are old is chance then. */
 function seen(name: ScenarioName, findings: DataOf<'status'>['findings']): readonly (readonly string[])[] {
-  const allServe = MEMBERS[name].every(({ reachable, daemon }) => !reachable || daemon === 'serving');
   return findings
-    .filter(({ kind }) => allServe || kind !== 'heartbeat-stale')
+    .filter(({ kind }) => allServe(name) || kind !== 'heartbeat-stale')
     .map(({ kind, members }) => [kind, ...members]);
 }
 
@@ -102,8 +85,10 @@ async function refusesNamed({ code, next }: Refused): Promise<void> {
 describe('every scenario, asked through the console', () => {
   test.each(SCENARIO_NAMES)('%s', async (name) => {
     await lab.scenario(name);
+    const reachable = MEMBERS[name].filter((member) => member.reachable).map((member) => member.name);
+    if (allServe(name)) await waitForHeartbeats(lab, reachable);
     const [lives, written] = [await livesOf(lab), await writtenOn(lab)];
-    const end = await lookUntilWhole(name, 'status lab', 'recover lab --dry-run');
+    const end = await ask('status lab', 'recover lab --dry-run');
     const expected = EXPECTED[name];
     const status = lastOf(end, 'status');
     expect(seen(name, status.findings), describeEnd(end)).toEqual(expected?.findings);

@@ -5,8 +5,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { readFile } from 'node:fs/promises';
 import { type Lab, startLab } from './lab.ts';
-import { newDirectory, removeDirectories, writeConfig, writtenOn } from './support/cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf, type Line, runConsole, startUntilSeen } from './support/console.ts';
+import { cleanUpTest, newDirectory, writeConfig, writtenOn } from './support/cluster.ts';
+import { type ConsoleEnd, describeEnd, holdConsole, lastOf, cardOf, runConsole } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 import { expectNothingLeft } from './support/traces.ts';
 
@@ -17,7 +17,7 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 afterAll(async () => {
   await lab.down();
@@ -36,22 +36,12 @@ function recovery(): Parameters<typeof runConsole>[0] {
   return optionsOf('alice', 'recover lab', '/as bob', 'approve', 'status lab');
 }
 
-function stepIs(kind: string, state: string): (line: Line) => boolean {
-  return ({ data: said }) =>
-    said?.kind === 'run' && said.steps.some((step) => step.id.endsWith(kind) && step.state === state);
-}
-
 /** `verified` stands in the timeline exactly if the run succeeded, and a run that did not says why on its card. */
 async function expectTruth(run: string, state: string): Promise<void> {
   const asked = await runConsole(optionsOf('alice', 'timeline lab', `runs ${run}`));
   const entries = lastOf(asked, 'timeline').entries.filter((entry) => entry.run === run);
   expect(entries.some(({ kind }) => kind === 'verified')).toBe(state === 'succeeded');
   expect(lastOf(asked, 'run').state).toBe(state);
-}
-
-function cardOf(end: ConsoleEnd): string {
-  const card = end.lines.findLast((line) => line.data?.kind === 'run');
-  return JSON.stringify(card?.message ?? null);
 }
 
 describe('a configuration that does not fit the cluster', () => {
@@ -71,17 +61,6 @@ describe('a configuration that does not fit the cluster', () => {
     return runConsole({ config: path, data: newDirectory(), as: 'alice', commands: ['status lab', 'recover lab'] });
   }
 
-  /** A crash-looping member's dump is empty for moments; when no member had one, the answer says so and asks to look again. */
-  async function askUntilRead(config: string): Promise<ConsoleEnd> {
-    for (let look = 1; ; look += 1) {
-      const end = await ask(config);
-      const unread = lastOf(end, 'status').rows === null;
-      if (!unread || look === 4) return end;
-      expect(lastOf(end, 'refusal').reasons.length, describeEnd(end)).toBeGreaterThan(0);
-      expect(await writtenOn(lab)).toEqual([]);
-    }
-  }
-
   async function expectRefused(end: ConsoleEnd): Promise<void> {
     const { findings } = lastOf(end, 'status');
     expect(
@@ -97,9 +76,9 @@ describe('a configuration that does not fit the cluster', () => {
     await begin('downgraded-all');
     const [m1, m2, m3] = lab.members.map(({ host }) => host);
     if (m1 === undefined || m2 === undefined || m3 === undefined) throw new Error('the lab has three members');
-    await expectRefused(await askUntilRead(withMembers(line('m1', m1), line('m2', m2))));
+    await expectRefused(await ask(withMembers(line('m1', m1), line('m2', m2))));
     const swapped = withMembers(line('m1', m2), line('m2', m1), line('m3', m3));
-    await expectRefused(await askUntilRead(swapped));
+    await expectRefused(await ask(swapped));
 
     const twice = withMembers(line('m1', m1), line('m2', m2), line('m3', m1));
     const refused = await ask(twice);
@@ -118,12 +97,12 @@ describe('a configuration that does not fit the cluster', () => {
       `${await readFile(lab.knownHosts, 'utf8')}${key?.replace(m1, `[${m1}]:${port}`) ?? ''}\n`,
     );
     const hidden = withMembers(line('m1', m1), line('m2', m2), line('m3', m1, port)).replace(lab.knownHosts, known);
-    await expectRefused(await askUntilRead(hidden));
+    await expectRefused(await ask(hidden));
 
     // Names and addresses fit, and the host belongs to another cluster all the same.
     const lxd = '/var/snap/lxd/common/lxd';
     await lab.must('m2', `cp -p ${lxd}/cluster.crt ${lxd}/kept.crt && cp ${lxd}/server.crt ${lxd}/cluster.crt`);
-    const foreign = await askUntilRead(lab.clustersYaml);
+    const foreign = await ask(lab.clustersYaml);
     await lab.must('m2', `mv ${lxd}/kept.crt ${lxd}/cluster.crt`);
     await expectRefused(foreign);
     expect(JSON.stringify(lastOf(foreign, 'explanation'))).toContain(
@@ -133,36 +112,29 @@ describe('a configuration that does not fit the cluster', () => {
 });
 
 describe('in the middle of a run', () => {
-  test('Lockstep is killed while everything is stopped: the next one finishes what was begun, or says why not', async () => {
+  test('Lockstep is killed while everything is stopped: the next one finishes what was begun', async () => {
     await begin('downgraded-all');
     const asked = 'recover lab --strategy stop-patch-start --instances keep';
-    const { running, line } = await startUntilSeen(
-      optionsOf('alice', asked, '/as bob', 'approve'),
-      'the patch',
-      stepIs('write-patch', 'started'),
-    );
-    running.child.kill('SIGKILL');
-    expect((await running.ended).code).toBeNull();
-    const run = line.data?.kind === 'run' ? line.data.run : '';
+    const held = await holdConsole(optionsOf('alice', asked, '/as bob', 'approve'), {
+      failpoint: 'after-exec',
+      step: 'write-patch',
+    });
+    expect((await held.kill()).code).toBeNull();
 
     const reconciled = await runConsole(optionsOf('bob'));
-    const { state } = lastOf(reconciled, 'run');
-    expect(['succeeded', 'paused'], describeEnd(reconciled)).toContain(state);
-    expect(reconciled.code).toBe(state === 'succeeded' ? 0 : 1);
+    const { run, state } = lastOf(reconciled, 'run');
+    expect(state, describeEnd(reconciled)).toBe('succeeded');
+    expect(reconciled.code).toBe(0);
     await expectTruth(run, state);
-    if (state === 'paused') {
-      expect(cardOf(reconciled)).toMatch(/resume/);
-      return;
-    }
     await expectHealed(lab, 313);
     expectInStep(await runConsole(optionsOf('alice', 'status lab')));
   });
 
   test('a member loses its power: its instances are gone, and the run does not call that a success', async () => {
     await begin('downgraded-all');
-    const { running } = await startUntilSeen(recovery(), 'the patch', stepIs('write-patch', 'done'));
+    const held = await holdConsole(recovery(), { failpoint: 'after-outcome', step: 'write-patch' });
     await lab.powerCycle('m2');
-    const end = await running.ended;
+    const end = await held.release();
     const run = lastOf(end, 'run');
     expect(run.state, describeEnd(end)).toBe('paused');
     expect(end.code).toBe(1);
@@ -174,9 +146,9 @@ describe('in the middle of a run', () => {
 
   test('a cable is pulled: the run pauses, and goes on to its end when it is back', async () => {
     await begin('downgraded-all');
-    const { running } = await startUntilSeen(recovery(), 'the patch', stepIs('write-patch', 'started'));
+    const held = await holdConsole(recovery(), { failpoint: 'after-intent', step: 'write-patch' });
     await lab.partition('m3');
-    const end = await running.ended;
+    const end = await held.release();
     const run = lastOf(end, 'run');
     expect(run.state, describeEnd(end)).toBe('paused');
     expect(end.code).toBe(1);

@@ -2,22 +2,21 @@
  * `upgrade` on real daemons, with two real builds of one series: up, planned down, and up again; and what comes in between. However it ends,
  * no instance was stopped, the store is open again, and a cluster that is split has a paused run that says so.
  */
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { LONG } from '../support/long.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
-import { allServing, changesDone } from './state.ts';
-import { impactOf, livesOf, newDirectory, removeDirectories } from './support/cluster.ts';
+import { allServing, changesDone, waitUntilSettled } from './state.ts';
+import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
 import {
   type ConsoleEnd,
   type ConsoleOptions,
   dataOf,
   describeEnd,
+  holdConsole,
   lastOf,
-  type Line,
+  cardOf,
   runConsole,
-  runUntilPlanned,
-  startUntilSeen,
 } from './support/console.ts';
 import { expectHealed, expectInStep } from './support/healed.ts';
 
@@ -72,26 +71,16 @@ async function expectOn(revision: Revision, end: ConsoleEnd): Promise<void> {
 }
 
 /** An end that a person accepts was not verified: snapd may still be at work, and the leader has not heard from everybody yet. */
-async function expectInStepSoon(): Promise<void> {
-  const look = async (): Promise<void> =>
-    expectInStep(await runConsole(optionsOf('alice', 'status lab')), REVISIONS[HIGHER].extensions);
-  await vi.waitFor(look, { timeout: 120_000, interval: 2_000 });
+async function expectHealthyOnceSettled(): Promise<void> {
+  await waitUntilSettled(lab);
+  expectInStep(await runConsole(optionsOf('alice', 'status lab')), REVISIONS[HIGHER].extensions);
   expect(new Set(await each('readlink /snap/lxd/current'))).toEqual(new Set([HIGHER]));
   await expectTidy();
 }
 
 const approved = (line: string): ConsoleOptions => optionsOf('alice', line, '/as bob', 'approve', 'status lab');
 
-function stepIs(kind: string, state: string): (line: Line) => boolean {
-  return ({ data: said }) =>
-    said?.kind === 'run' && said.steps.some((step) => step.id.endsWith(kind) && step.state === state);
-}
-
-function cardOf(end: ConsoleEnd): string {
-  return JSON.stringify(end.lines.findLast((line) => line.data?.kind === 'run')?.message ?? null);
-}
-
-afterEach(removeDirectories);
+afterEach(cleanUpTest);
 
 // Five keep two cores busy for minutes: SUITE=long has them, too.
 describe.each(LONG ? [3, 5] : [3])('%i members', (members) => {
@@ -101,9 +90,9 @@ describe.each(LONG ? [3, 5] : [3])('%i members', (members) => {
   test('go up, down as planned, and up again; no instance notices', async () => {
     await begin();
     const lives = await livesOf(lab);
-    await expectOn(HIGHER, await runUntilPlanned(approved('upgrade lab')));
-    await expectOn(LOWER, await runUntilPlanned(approved(`upgrade lab --to ${LOWER}`)));
-    await expectOn(HIGHER, await runUntilPlanned(approved(`upgrade lab --to ${HIGHER}`)));
+    await expectOn(HIGHER, await runConsole(approved('upgrade lab')));
+    await expectOn(LOWER, await runConsole(approved(`upgrade lab --to ${LOWER}`)));
+    await expectOn(HIGHER, await runConsole(approved(`upgrade lab --to ${HIGHER}`)));
     expect(await livesOf(lab)).toEqual(lives);
     expect((await impactOf(lab)).filter((event) => !event.includes('daemon-killed'))).toEqual([]);
   });
@@ -116,7 +105,7 @@ describe('what comes in between', () => {
   test('an open session: nothing is changed until it is closed, and it is named', async () => {
     await begin();
     await lab.must('m3', 'labctl session');
-    const end = await runUntilPlanned(approved('upgrade lab'));
+    const end = await runConsole(approved('upgrade lab'));
     const { run, state } = lastOf(end, 'run');
     expect(state, describeEnd(end)).toBe('paused');
     expect(cardOf(end)).toMatch(/m3/);
@@ -143,24 +132,25 @@ describe('what comes in between', () => {
   test('LXD’s own refresh is first on one member, with another revision: it is brought along, and a person accepts that', async () => {
     await begin();
     const options = approved(`upgrade lab --to ${HIGHER}`);
-    const { running } = await startUntilSeen(options, 'the first install', stepIs('install-staged', 'started'));
+    const held = await holdConsole(options, { failpoint: 'after-intent', step: 'install-staged' });
     await lab.offer('m3', '501');
     await lab.must('m3', 'snap unset system store.access && snap refresh lxd --cohort=+ --no-wait');
-    const end = await running.ended;
+    await lab.waitUntil('the refresh of m3 has ended', () => changesDone(lab, ['m3']));
+    const end = await held.release();
     const { run, state } = lastOf(end, 'run');
     expect(state, describeEnd(end)).toBe('paused');
     expect(cardOf(end)).toMatch(/snapd changed LXD on m3 during the run/);
     const accepted = await runConsole(optionsOf('bob', `resume ${run} done`));
     expect(lastOf(accepted, 'run').state, cardOf(accepted)).toBe('accepted');
-    await expectInStepSoon();
+    await expectHealthyOnceSettled();
   });
 
   test('a member dies between two activations: the run pauses, and goes on when it is back', async () => {
     await begin();
     const options = approved('upgrade lab');
-    const { running } = await startUntilSeen(options, 'the first member', stepIs('check-upgraded', 'started'));
+    const held = await holdConsole(options, { failpoint: 'after-intent', step: 'check-upgraded' });
     await lab.powerOff('m3');
-    const end = await running.ended;
+    const end = await held.release();
     const { run, state } = lastOf(end, 'run');
     expect(state, describeEnd(end)).toBe('paused');
     expect(cardOf(end)).toMatch(/m3/);
@@ -171,6 +161,6 @@ describe('what comes in between', () => {
     expect(cardOf(again)).toContain('1 of 1 instances on m3 ended during the run');
     const accepted = await runConsole(optionsOf('bob', `resume ${run} done`));
     expect(lastOf(accepted, 'run').state, cardOf(accepted)).toBe('accepted');
-    await expectInStepSoon();
+    await expectHealthyOnceSettled();
   });
 });

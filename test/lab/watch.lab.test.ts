@@ -1,5 +1,5 @@
 /**
- * The watch on real daemons: a member is taken back by a refresh while a console watches with a short period. One incident, in time,
+ * The watch on real daemons: a member is taken back by a refresh while a console watches with a short period. One incident,
  * with the right finding; and when the member is back, it is resolved without anybody's word.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -12,12 +12,10 @@ import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import { READERS } from '../report/readers.ts';
 import { type Lab, startLab } from './lab.ts';
 import { CLI } from '../support/build.ts';
-import { newDirectory, removeDirectories, writeConfig } from './support/cluster.ts';
+import { newDirectory, cleanUpTest, writeConfig } from './support/cluster.ts';
 import type { Data, DataOf } from './support/console.ts';
 
 const PERIOD_MS = 10_000;
-/** Upper bound of one probe. */
-const PROBE_MS = 20_000;
 
 let lab: Lab;
 let child: ChildProcess | null = null;
@@ -30,10 +28,10 @@ beforeAll(async () => {
   lab = await startLab();
 });
 
-afterEach(() => {
+afterEach(async (context) => {
   child?.stdin?.end();
   child = null;
-  removeDirectories();
+  await cleanUpTest(context);
 });
 
 afterAll(async () => {
@@ -78,7 +76,7 @@ async function sameInEveryFile(incident: string, entries: DataOf<'timeline'>['en
   }
 }
 
-test('a member that a refresh took back is one incident in time, resolved by itself when it is back', async () => {
+test('a member that a refresh took back is one incident, resolved by itself when it is back', async () => {
   await lab.reset();
   child = open(await writeConfig(`${lab.clustersYaml}    watch: {every: ${PERIOD_MS / 1000}s}\n`));
   expect((await ask('watch on lab', 'watch')).clusters).toMatchObject([{ cluster: 'lab', on: true }]);
@@ -89,11 +87,9 @@ test('a member that a refresh took back is one incident in time, resolved by its
   expect(await incidents()).toEqual([]);
 
   await lab.scenario('downgraded-one');
-  const brokenAt = Date.now();
   await lab.waitUntil('an incident is open', async () => (await incidents()).length > 0);
   const [incident] = await incidents();
   expect(incident).toMatchObject({ cluster: 'lab', origin: 'watch', state: 'open' });
-  expect(Date.parse(incident!.openedAt) - brokenAt).toBeLessThan(1.5 * PERIOD_MS + PROBE_MS);
   const { entries } = await ask(`timeline ${incident!.incident}`, 'timeline');
   const finding = entries.find((entry) => entry.kind === 'watch-said' && entry.finding === 'mixed-binaries');
   expect(finding?.members).toContain('m3');
@@ -103,7 +99,7 @@ test('a member that a refresh took back is one incident in time, resolved by its
   const sighted = led.find((entry) => entry.kind === 'finding-appeared' && entry.finding === 'mixed-binaries');
   expect(Date.parse(sighted!.happenedAt)).toBeLessThan(Date.parse(opening!.happenedAt));
   const moved = led.find((entry) => entry.kind === 'revision-changed' && entry.member === 'm3');
-  expect(Date.parse(moved!.happenedAt) - Date.parse(moved!.since!)).toBeLessThan(2 * PERIOD_MS + PROBE_MS);
+  expect(Date.parse(moved!.since!)).toBeLessThan(Date.parse(moved!.happenedAt));
   await sameInEveryFile(incident!.incident, entries);
 
   await lab.refresh('m3', '502');

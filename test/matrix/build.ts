@@ -15,3 +15,8 @@ export function buildPrograms(): void {
   const built = spawnSync(process.execPath, [compiler, '-p', 'test/matrix/tsconfig.json'], { cwd: ROOT });
   if (built.status !== 0) throw new Error(`the matrix could not be compiled: ${String(built.stdout)}`);
 }
+
+/** As the global setup of the lab suites. */
+export function setup(): void {
+  buildPrograms();
+}

@@ -89,8 +89,8 @@ function wholeNumber(text: string | undefined, otherwise: number): number {
 }
 
 async function main({ selection, only, jobs, lab, lives, again }: Options): Promise<boolean> {
-  if (lives) return playLives(only, jobs);
   buildPrograms();
+  if (lives) return playLives(only, jobs);
   const cases = listCases(selection).filter(({ number }) => only === null || only.includes(number));
   const where = lab ? 'on real daemons' : `on rehearsal clusters, ${String(jobs)} at a time`;
   console.log(`matrix: seed ${String(selection.seed)}, ${String(cases.length)} runs ${where}`);

@@ -27,7 +27,7 @@ export async function playOnLab(cases: readonly MatrixCase[], done: Done): Promi
   try {
     for (const one of cases) {
       const begun = Date.now();
-      const report = await playOne(one, lab).catch(reportOfError);
+      const report = await playOne(one, lab);
       done(one, report, Date.now() - begun);
     }
   } finally {
@@ -39,6 +39,8 @@ async function playOne(one: MatrixCase, lab: Lab): Promise<CaseReport> {
   const home = makeTemporaryDirectory('lockstep-matrix-');
   try {
     return await runCase(one, await openLab(lab, one.situation.scenario, home.path));
+  } catch (error) {
+    return reportOfError(error, home.path);
   } finally {
     home.remove();
   }

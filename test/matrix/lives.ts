@@ -6,8 +6,17 @@
 import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import { dataOf } from '../app/world.ts';
-import { launch, linesOf, type Ended, type Running } from '../e2e/cli.ts';
+import {
+  type ConsoleEnd,
+  type ConsoleOptions,
+  dataOf,
+  describeEnd,
+  type HeldConsole,
+  holdConsole,
+  lastOf,
+  runConsole,
+} from '../lab/support/console.ts';
+import type { HoldPoint } from './child.ts';
 
 interface Place {
   readonly cluster: string;
@@ -21,18 +30,17 @@ export interface Life {
   play(place: Place): Promise<readonly string[]>;
 }
 
-const STOPPED = /stop-not-ready","member":"m1","state":"done"/;
-/** What only the members know then is found by the traces of steps that the copy never sent. */
-const BACKED_UP = /back-up","member":"m1","state":"done"/;
+const FIRST_STEP: HoldPoint = { failpoint: 'after-intent' };
+/** Every LXD is stopped and backed up, and no patch is written yet. */
+const ALL_STOPPED: HoldPoint = { failpoint: 'before-intent', step: 'write-patch' };
 const FILES = ['lockstep.db', 'lockstep.db-wal', 'lockstep.db-shm', 'timeline-head.json'] as const;
-const MOST_ASKED = 5;
 const WEEK_MS = 7 * 86_400_000;
 
 export const LIVES: readonly Life[] = [
   {
     name: 'an old run: started again after a week',
     async play(place) {
-      await underWay(place, 'SIGKILL');
+      await (await holdRun(place, ALL_STOPPED)).kill();
       age(place);
       const back = await say(place, 'here', 'bob');
       return [...expected(back, 'paused', 1), ...(await goOn(place))];
@@ -41,7 +49,11 @@ export const LIVES: readonly Life[] = [
   {
     name: 'a restored copy: the data of before the members were stopped',
     async play(place) {
-      await underWay(place, 'SIGKILL', () => copy(place));
+      const held = await holdRun(place, FIRST_STEP);
+      copy(place);
+      // The copy knows none of the steps in between: only their traces on the members tell.
+      await held.continueTo(ALL_STOPPED);
+      await held.kill();
       for (const name of FILES.slice(1, 3))
         renameIfThere(join(place.dir, 'here', name), join(place.dir, `late-${name}`));
       for (const name of ['lockstep.db', 'timeline-head.json'])
@@ -53,7 +65,7 @@ export const LIVES: readonly Life[] = [
   {
     name: 'a moved volume: the same data on another host',
     async play(place) {
-      await underWay(place, 'SIGKILL');
+      await (await holdRun(place, ALL_STOPPED)).kill();
       renameSync(join(place.dir, 'here'), join(place.dir, 'moved'));
       return [...expected(await say(place, 'moved', 'bob'), 'succeeded', 0), ...(await wrongAtEnd(place, 'moved'))];
     },
@@ -61,8 +73,8 @@ export const LIVES: readonly Life[] = [
   {
     name: 'a dead host: another takes over, and the first comes back afterwards',
     async play(place) {
-      await underWay(place, 'SIGKILL');
-      const taken = await (await takeOver(place)).ended;
+      await (await holdRun(place, ALL_STOPPED)).kill();
+      const taken = await runConsole(await draftTakeOver(place));
       const back = await say(place, 'here', 'bob');
       return [
         ...expected(taken, 'succeeded', 0),
@@ -74,11 +86,12 @@ export const LIVES: readonly Life[] = [
   {
     name: 'a dead host that comes back in the middle of the take-over',
     async play(place) {
-      const first = await underWay(place, 'SIGSTOP');
-      const taking = await takeOver(place);
-      await taking.printed(/"state":"started"/);
+      const first = await holdRun(place, ALL_STOPPED);
+      first.child.kill('SIGSTOP');
+      const taking = await holdConsole(await draftTakeOver(place), FIRST_STEP);
       first.child.kill('SIGCONT');
-      const [taken, back] = await Promise.all([taking.ended, first.ended]);
+      const back = await first.release();
+      const taken = await taking.release();
       return [
         ...expected(taken, 'succeeded', 0),
         ...expected(back, 'paused', 1),
@@ -88,40 +101,28 @@ export const LIVES: readonly Life[] = [
   },
 ];
 
-function start({ config, dir }: Place, home: string, person: string, lines: readonly string[]): Running {
-  const input = lines.map((line) => `${line}\n`).join('');
-  return launch(['console', '--json', '--config', config, '--data', join(dir, home), '--as', person], input);
+function optionsOf({ config, dir }: Place, home: string, as: string, ...commands: readonly string[]): ConsoleOptions {
+  return { config, data: join(dir, home), as, commands };
 }
 
-function say(place: Place, home: string, person: string, ...lines: readonly string[]): Promise<Ended> {
-  return start(place, home, person, lines).ended;
+function say(place: Place, home: string, person: string, ...lines: readonly string[]): Promise<ConsoleEnd> {
+  return runConsole(optionsOf(place, home, person, ...lines));
 }
 
-/** On a busy host a first answer may be to look again. */
+/** Throws if it is refused. */
 async function draft(place: Place, home: string, words: string): Promise<void> {
-  for (let tries = 0; tries < MOST_ASKED; tries += 1) {
-    const said = dataOf(linesOf(await say(place, home, 'alice', `recover ${place.cluster} ${words}`)));
-    if (said.some(({ kind }) => kind === 'plan')) return;
-  }
+  lastOf(await say(place, home, 'alice', `recover ${place.cluster} ${words}`), 'plan');
 }
 
-/** A run that has stopped LXD on a member when its process is killed, or stands still. */
-async function underWay(place: Place, signal: 'SIGKILL' | 'SIGSTOP', before?: () => void): Promise<Running> {
+async function holdRun(place: Place, point: HoldPoint): Promise<HeldConsole> {
   await draft(place, 'here', '--strategy stop-patch-start');
-  const running = start(place, 'here', 'bob', ['approve']);
-  if (before !== undefined) {
-    await running.printed(/"state":"started"/);
-    before();
-  }
-  await running.printed(before === undefined ? STOPPED : BACKED_UP);
-  running.child.kill(signal);
-  if (signal === 'SIGKILL') await running.ended;
-  return running;
+  return holdConsole(optionsOf(place, 'here', 'bob', 'approve'), point);
 }
 
-async function takeOver(place: Place): Promise<Running> {
+/** Returns the console that approves it. */
+async function draftTakeOver(place: Place): Promise<ConsoleOptions> {
   await draft(place, 'there', '--take-over');
-  return start(place, 'there', 'carol', ['approve --break-glass "its host is gone"']);
+  return optionsOf(place, 'there', 'carol', 'approve --break-glass "its host is gone"');
 }
 
 /** As if the members' markers had run out a week ago, as far as the installation knows. */
@@ -150,11 +151,10 @@ function renameIfThere(from: string, to: string): void {
   }
 }
 
-function expected(ended: Ended, state: string, code: number): readonly string[] {
-  const run = dataOf(linesOf(ended)).findLast((data) => data.kind === 'run');
-  const found = run?.kind === 'run' ? run.state : 'nothing said';
+function expected(ended: ConsoleEnd, state: string, code: number): readonly string[] {
+  const found = dataOf(ended, 'run').at(-1)?.state ?? 'nothing said';
   if (found === state && ended.code === code) return [];
-  return [`${found} with exit code ${ended.code}, not ${state} with ${code}: ${ended.stdout.slice(-1500)}`];
+  return [`${found} with exit code ${ended.code}, not ${state} with ${code}: ${describeEnd(ended)}`];
 }
 
 async function goOn(place: Place): Promise<readonly string[]> {
@@ -164,10 +164,7 @@ async function goOn(place: Place): Promise<readonly string[]> {
 
 /** By a fresh look: every member serves, and nothing critical is left. */
 async function wrongAtEnd(place: Place, home: string): Promise<readonly string[]> {
-  const status = dataOf(linesOf(await say(place, home, 'alice', `status ${place.cluster}`))).find(
-    (data) => data.kind === 'status',
-  );
-  if (status?.kind !== 'status') return ['no status'];
+  const status = lastOf(await say(place, home, 'alice', `status ${place.cluster}`), 'status');
   const down = status.members.filter(({ daemon }) => daemon !== 'serving').map(({ name }) => `${name} does not serve`);
   const found = status.findings.filter(({ severity }) => severity === 'critical').map(({ title }) => title);
   return [...down, ...found];

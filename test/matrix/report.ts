@@ -1,4 +1,6 @@
 /** What the matrix prints: a line for each case, what is wrong with it and how to repeat it, and the counts at the end. */
+import { type Failure, printVerdict } from '../support/failure-report.ts';
+import { readTimelineTail } from '../support/timeline-tail.ts';
 import type { MatrixCase } from './cases.ts';
 import type { CaseReport } from './run-case.ts';
 
@@ -11,9 +13,18 @@ export interface Played {
 export type Done = (one: MatrixCase, report: CaseReport, tookMs: number) => void;
 
 /** What goes wrong around a case is a wrong end of it. */
-export function reportOfError(error: unknown): CaseReport {
+export function reportOfError(error: unknown, home: string): CaseReport {
   const wrong = [error instanceof Error ? (error.stack ?? error.message) : String(error)];
-  return { kills: 0, pauses: [], pressed: [], state: 'running', wrong, blindRepeats: [], harm: [] };
+  return {
+    kills: 0,
+    pauses: [],
+    pressed: [],
+    state: 'running',
+    wrong,
+    blindRepeats: [],
+    harm: [],
+    timeline: readTimelineTail(home),
+  };
 }
 
 function problemsOf({ wrong, blindRepeats, harm }: CaseReport): readonly string[] {
@@ -40,7 +51,16 @@ export function printReport({ one, report, tookMs }: Played, again: string): voi
 /** True when nothing is wrong. The last line counts each run as one test. */
 export function summarise(played: readonly Played[], again: string, tookMs: number): boolean {
   const sum = (of: (report: CaseReport) => number): number => played.reduce((all, { report }) => all + of(report), 0);
-  const bad = played.filter(({ report }) => problemsOf(report).length > 0).length;
+  const failures = played
+    .filter(({ report }) => problemsOf(report).length > 0)
+    .map(
+      ({ one, report }): Failure => ({
+        name: `${one.situation.name}: ${one.name}`,
+        message: problemsOf(report).join('\n'),
+        where: `to repeat: ${again} --only ${String(one.number)}`,
+        timeline: report.timeline,
+      }),
+    );
   const automatic = played.filter(({ report }) => report.state === 'succeeded' && report.pauses.length === 0).length;
   const parts = [
     `${String(played.length)} runs`,
@@ -53,6 +73,5 @@ export function summarise(played: readonly Played[], again: string, tookMs: numb
     `${String(sum(({ harm }) => harm.length))} instances stopped`,
   ];
   console.log(`matrix: ${parts.join(', ')}; ${(tookMs / 1000).toFixed(0)} s; again: ${again}`);
-  console.log(`matrix: ${String(played.length - bad)} passed, ${String(bad)} failed`);
-  return bad === 0 && played.length > 0;
+  return printVerdict('matrix', played.length - failures.length, failures);
 }

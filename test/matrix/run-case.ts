@@ -2,7 +2,6 @@
  * One cell of the matrix: a run that two people want, its process killed as the case says, and new processes and pressed buttons until
  * it is at rest. Owns the order of it; what the members saw and how it ended is told by `witness` and `judge`.
  */
-import { setTimeout } from 'node:timers/promises';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
@@ -13,6 +12,7 @@ import type { Ground } from './ground.ts';
 import { findUntruths, whatAbortLeft, whatIsWrong } from './judge.ts';
 import { killed, nthOf, press, say } from './processes.ts';
 import { findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
+import { readTimelineTail } from '../support/timeline-tail.ts';
 import { whyOf } from '../support/why.ts';
 
 /** Each press may settle one step of one member alone. */
@@ -31,6 +31,8 @@ export interface CaseReport {
   readonly wrong: readonly string[];
   readonly blindRepeats: readonly string[];
   readonly harm: readonly string[];
+  /** Its last entries, for the failure report. */
+  readonly timeline: readonly string[];
 }
 
 interface Stage {
@@ -66,6 +68,7 @@ export async function runCase(one: MatrixCase, ground: Ground): Promise<CaseRepo
     wrong: [...deaf, ...unmet, ...untruths, ...lasting, ...wrongEnd(found, one, pressed, sight)],
     blindRepeats: findBlindRepeats(found, heard),
     harm: sight.harm,
+    timeline: readTimelineTail(ground.home),
   };
 }
 
@@ -91,15 +94,10 @@ async function runBefore(ground: Ground, line: string): Promise<RunId> {
   return run;
 }
 
-/** On a busy machine members may be late for several looks; the refusal says to wait some seconds and look again. Nothing has begun yet. */
-async function draft(ground: Ground, command: string, line: string, tries = 8): Promise<RunId> {
+async function draft(ground: Ground, command: string, line: string): Promise<RunId> {
   const drafted = await say(ground, 'alice', `${command} ${ground.cluster} ${line}`);
   const plan = linesOf(drafted).find((line_) => line_.data?.kind === 'plan')?.data;
   if (plan?.kind === 'plan' && plan.run !== null) return requireRunId(plan.run);
-  if (tries > 1) {
-    await setTimeout(3_000);
-    return draft(ground, command, line, tries - 1);
-  }
   throw new Error(`no plan for ${line}: ${drafted.stdout}${drafted.stderr}`);
 }
 

@@ -9,6 +9,8 @@ import { ensureBuilt } from '../support/build.ts';
 import { run } from '../e2e/cli.ts';
 import { drawFrom, type Draw } from '../matrix/cases.ts';
 import { SITUATIONS } from '../matrix/situations.ts';
+import { type Failure, printVerdict } from '../support/failure-report.ts';
+import { readTimelineTail } from '../support/timeline-tail.ts';
 import { archivedEntries, entriesNow } from './entries.ts';
 import type { Size } from './service.ts';
 import { installLeapingTime } from './time.ts';
@@ -21,8 +23,6 @@ const DAY_MS = 86_400_000;
 const QUIET_LOOKS = 14;
 /** Two confirm a trouble. On a busy machine others fall into the change of the cluster, or into a leap. */
 const MOST_LOOKS = 12;
-/** On a busy machine members are late, and the answer is to ask again. */
-const MOST_ASKED = 8;
 const MOST_RETRIES = 5;
 /** The first rounds load what is loaded once. */
 const WARM_UP = 2;
@@ -85,11 +85,8 @@ async function playRound(world: SoakWorld, told: Told, draw: Draw): Promise<stri
 
 async function recover(world: SoakWorld, told: Told, line: string, draw: Draw): Promise<void> {
   const before = (await world.see()).run?.id;
-  for (let asked = 1; (await world.see()).run?.id === before; asked += 1) {
-    if (asked > MOST_ASKED) throw new Error(`no plan for ${line}: ${world.lastWords()}`);
-    await world.type(`recover rehearsal ${line}`);
-    await world.until('there is a plan', ({ run: found }) => found?.id !== before, 10_000).catch(() => undefined);
-  }
+  await world.type(`recover rehearsal ${line}`);
+  await world.until(`there is a plan for ${line}`, ({ run: found }) => found?.id !== before);
   await world.approve(draw(2) === 0 ? 'slack' : 'discord');
   if (draw(2) === 0) {
     await world.until(
@@ -176,21 +173,31 @@ async function soak(minutes: number, seed: number): Promise<boolean> {
   ensureBuilt();
   console.log(`soak: ${minutes} minutes, seed ${seed}`);
   const cleanup: Cleanup = [];
-  const counts = { passed: 0, failed: 0 };
+  const failures: Failure[] = [];
+  let passed = 0;
+  let world: SoakWorld | null = null;
   const tell = (isMet: boolean, words: string): void => {
     console.log(`${isMet ? 'ok ' : 'BAD'} ${words}`);
-    counts[isMet ? 'passed' : 'failed'] += 1;
+    if (isMet) passed += 1;
+    else
+      failures.push({
+        name: 'soak',
+        message: words,
+        where: null,
+        timeline: readTimelineTail(...(world === null ? [] : [world.dataDir])),
+      });
   };
   try {
-    await live(await openWorld(cleanup, time), minutes, drawFrom(seed), tell);
+    world = await openWorld(cleanup, time);
+    await live(world, minutes, drawFrom(seed), tell);
   } catch (error) {
-    tell(false, `day ${days().toFixed(0)}: ${error instanceof Error ? error.stack : String(error)}`);
+    const text = error instanceof Error ? error.stack : String(error);
+    tell(false, `day ${days().toFixed(0)}: ${text}\nlast message in Slack: ${world?.lastWords() ?? 'none'}`);
   } finally {
     await closeAll(cleanup);
   }
   console.log(`soak: again: npm run soak -- --minutes ${minutes} --seed ${seed}`);
-  console.log(`soak: ${counts.passed} passed, ${counts.failed} failed`);
-  return counts.failed === 0;
+  return printVerdict('soak', passed, failures);
 }
 
 /** A round that fails ends it: the next would begin from nobody knows what. */

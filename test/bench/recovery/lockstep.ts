@@ -1,6 +1,6 @@
 /** One recovery by Lockstep, as two people ask for it, and its times as its own timeline has them. */
 import { newDirectory } from '../../lab/support/cluster.ts';
-import { type ConsoleEnd, dataOf, describeEnd, lastOf, runConsole, startConsole } from '../../lab/support/console.ts';
+import { type ConsoleEnd, dataOf, describeEnd, holdConsole, lastOf, runConsole } from '../../lab/support/console.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { startWatch, type Watched } from './watch.ts';
 
@@ -24,20 +24,13 @@ export interface Recovered {
 /** The plan first, so that connections are there as they are in a bot that was just asked; then the other person's word. */
 export async function recover(lab: Lab, strategy: string): Promise<Recovered> {
   const place = { config: lab.configPath, data: newDirectory() };
-  const running = startConsole({
-    ...place,
-    as: 'alice',
-    commands: [`recover lab --strategy ${strategy}`, '/as bob', 'approve'],
-  });
-  await running.seen('the start of the patch', ({ data }) =>
-    data?.kind === 'run'
-      ? data.steps.some(
-          ({ id, state }) => (id.endsWith('await-ready') || id.endsWith('consumed')) && state !== 'pending',
-        )
-      : false,
+  const commands = [`recover lab --strategy ${strategy}`, '/as bob', 'approve'];
+  const held = await holdConsole(
+    { ...place, as: 'alice', commands },
+    { failpoint: 'after-intent', step: 'await-patch-consumed' },
   );
   const watch = startWatch(lab);
-  const end = await running.ended;
+  const end = await held.release();
   const watched = await watch.stop();
   const { state, run } = lastOf(end, 'run');
   if (state !== 'succeeded') throw new Error(`${run} ended ${state}: ${describeEnd(end).slice(-3000)}`);

@@ -27,25 +27,6 @@ const SIDES: readonly ((cleanup: Cleanup, config: string) => Promise<Side>)[] = 
   discordSide,
 ];
 
-const TRIES = 3;
-
-/** What a member on a busy machine did not answer in time. */
-const UNREAD = /"probe-incomplete"|"member-unreachable"|could not be (?:read|counted)/;
-
-/** A story with something unread is another one: then it is played again. */
-async function playWhole(make: () => Promise<Side>, play: ParityStory['play']): Promise<Side> {
-  for (let tries = 1; ; tries += 1) {
-    const side = await make();
-    const failure = await play(side).then(
-      () => null,
-      (cause: unknown) => ({ cause }),
-    );
-    const isWhole = failure === null && !UNREAD.test(JSON.stringify(told(side)));
-    if (isWhole || (failure === null && tries === TRIES)) return side;
-    if (tries === TRIES) throw new Error(`the story of ${side.name} could not be played`, failure ?? {});
-  }
-}
-
 async function startCluster(scenario: string, cleanup: Cleanup): Promise<string> {
   const folder = makeTemporaryDirectory();
   const rehearsal = await runRehearsal({ scenario, dir: folder.path, idleMs: 0 });
@@ -62,8 +43,9 @@ async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly S
   const sides: Side[] = [];
   for (const open of SIDES) {
     const clusters: Cleanup = [];
-    const make = async (): Promise<Side> => open(cleanup, shared ?? (await startCluster(story.scenario, clusters)));
-    sides.push(await playWhole(make, story.play));
+    const side = await open(cleanup, shared ?? (await startCluster(story.scenario, clusters)));
+    await story.play(side);
+    sides.push(side);
     await closeAll(clusters);
   }
   return sides;

@@ -3,8 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'vitest';
+import { attachTimeline } from '../../support/timeline-tail.ts';
 import type { Lab } from '../lab.ts';
 import { DATABASE } from '../machines.ts';
+import { killConsoles } from './console.ts';
 
 const made: string[] = [];
 
@@ -20,6 +23,13 @@ export async function writeConfig(text: string): Promise<string> {
   const path = join(newDirectory(), 'clusters.yaml');
   await writeFile(path, text);
   return path;
+}
+
+/** For `afterEach`. A failed test keeps the end of its timeline for the report. */
+export async function cleanUpTest({ task }: TestContext): Promise<void> {
+  await killConsoles();
+  attachTimeline(task, ...made);
+  removeDirectories();
 }
 
 export function removeDirectories(): void {

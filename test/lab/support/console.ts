@@ -2,13 +2,16 @@
  * The built command line as a child process: commands on standard input, one JSON line per message back. Every line is held
  * against the contract as it is read, so that no test has to.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, type StdioOptions } from 'node:child_process';
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { z } from 'zod';
 import { type DATA_SCHEMA, LINE_SCHEMA } from '../../contract/data-schema.ts';
+import { PROGRAMS } from '../../matrix/build.ts';
+import type { HoldPoint } from '../../matrix/child.ts';
 import { CLI } from '../../support/build.ts';
 
-export type Line = z.infer<typeof LINE_SCHEMA>;
+type Line = z.infer<typeof LINE_SCHEMA>;
 export type Data = z.infer<typeof DATA_SCHEMA>;
 export type DataOf<K extends Data['kind']> = Extract<Data, { kind: K }>;
 
@@ -27,47 +30,71 @@ export interface ConsoleEnd {
   readonly stderr: string;
 }
 
-export interface RunningConsole {
+interface RunningConsole {
   readonly child: ChildProcess;
-  /** Resolves with the first line for which it holds; rejects when the process ends before. */
-  seen(what: string, holds: (line: Line) => boolean): Promise<Line>;
   readonly ended: Promise<ConsoleEnd>;
 }
+
+export interface HeldConsole extends RunningConsole {
+  continueTo(point: HoldPoint): Promise<void>;
+  /** Lets it run to its end. */
+  release(): Promise<ConsoleEnd>;
+  kill(): Promise<ConsoleEnd>;
+}
+
+const RUNNING = new Set<ChildProcess>();
+const DESCRIBED_MESSAGES = 5;
 
 /** Run it to its end. */
 export function runConsole(options: ConsoleOptions): Promise<ConsoleEnd> {
   return startConsole(options).ended;
 }
 
-/** For commands that begin with a recovery that is expected to be planned: on a busy host a refusal may say to look again first. */
-export async function runUntilPlanned(options: ConsoleOptions, tries = 5): Promise<ConsoleEnd> {
-  const end = await runConsole(options);
-  const isPlanned = end.lines.some(({ data }) => data?.kind === 'plan');
-  return isPlanned || tries === 1 ? end : runUntilPlanned(options, tries - 1);
+/**
+ * Runs it until the engine reaches a failpoint, and holds it there. A fault that is injected meanwhile meets the run at the same place
+ * on every machine. Rejects if the process ends before.
+ */
+export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Promise<HeldConsole> {
+  const running = startConsole(options, [PROGRAMS.child, 'hold', JSON.stringify(point)]);
+  const { child, ended } = running;
+  const reached = async (wanted: HoldPoint): Promise<void> => {
+    const end = await Promise.race([once(child, 'message').then(() => null), ended]);
+    if (end !== null) throw new Error(`Lockstep ended before ${JSON.stringify(wanted)}: ${describeEnd(end)}`);
+  };
+  await reached(point);
+  return {
+    ...running,
+    continueTo(next) {
+      child.send({ next });
+      return reached(next);
+    },
+    release() {
+      child.send({ next: null });
+      return ended;
+    },
+    kill() {
+      child.kill('SIGKILL');
+      return ended;
+    },
+  };
 }
 
-/** Under way up to a line; begun again where it ended without a plan, for the same reason. */
-export async function startUntilSeen(
-  options: ConsoleOptions,
-  what: string,
-  holds: (line: Line) => boolean,
-  tries = 5,
-): Promise<{ readonly running: RunningConsole; readonly line: Line }> {
-  const running = startConsole(options);
-  try {
-    return { running, line: await running.seen(what, holds) };
-  } catch (error) {
-    const end = await running.ended;
-    if (tries === 1 || dataOf(end, 'plan').length > 0) throw error;
-    return startUntilSeen(options, what, holds, tries - 1);
-  }
+/** Ends the processes that a failed test left running. */
+export async function killConsoles(): Promise<void> {
+  const closed = [...RUNNING].map((child) => once(child, 'close'));
+  for (const child of RUNNING) child.kill('SIGKILL');
+  await Promise.all(closed);
 }
 
-export function startConsole({ config, data, as, commands }: ConsoleOptions): RunningConsole {
-  const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', as];
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'pipe'] });
+function startConsole(
+  { config, data, as, commands }: ConsoleOptions,
+  program: readonly string[] = [CLI, 'console'],
+): RunningConsole {
+  const args = [...program, '--json', '--config', config, '--data', data, '--as', as];
+  const stdio: StdioOptions = ['pipe', 'pipe', 'pipe', program[0] === CLI ? 'ignore' : 'ipc'];
+  const child = spawn(process.execPath, args, { stdio }) as ChildProcessWithoutNullStreams;
+  RUNNING.add(child);
   const lines: Line[] = [];
-  const watchers = new Set<() => void>();
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;
@@ -75,32 +102,21 @@ export function startConsole({ config, data, as, commands }: ConsoleOptions): Ru
   child.stdin.on('error', () => undefined); // it may be gone before it has read everything
   child.stdin.end(commands.map((command) => `${command}\n`).join(''));
   const ended = new Promise<ConsoleEnd>((resolve, reject) => {
-    const reader = createInterface({ input: child.stdout });
-    reader.on('line', (text) => {
+    createInterface({ input: child.stdout }).on('line', (text) => {
       try {
         lines.push(LINE_SCHEMA.parse(JSON.parse(text)));
       } catch (error) {
         reject(new Error(`not a line of the contract: ${text}`, { cause: error }));
       }
-      for (const look of watchers) look();
     });
     child.on('error', reject);
-    child.on('close', (code) => resolve({ code, lines, stderr }));
+    child.on('close', (code) => {
+      RUNNING.delete(child);
+      resolve({ code, lines, stderr });
+    });
   });
   ended.catch(() => undefined);
-  const seen = (what: string, holds: (line: Line) => boolean): Promise<Line> =>
-    new Promise((resolve, reject) => {
-      const look = (): void => {
-        const found = lines.find(holds);
-        if (found === undefined) return;
-        watchers.delete(look);
-        resolve(found);
-      };
-      watchers.add(look);
-      look();
-      void ended.then((end) => reject(new Error(`ended before ${what}: ${JSON.stringify(end)}`)), reject);
-    });
-  return { child, seen, ended };
+  return { child, ended };
 }
 
 /** Every `data` of one kind, in the order of its lines. */
@@ -115,10 +131,25 @@ export function lastOf<K extends Data['kind']>(end: ConsoleEnd, kind: K): DataOf
   return found;
 }
 
-/** What a person would want to read when a test fails. */
+/** For a failed assertion: the exit code, the final state of the last few messages, and the end of standard error. */
 export function describeEnd({ code, lines, stderr }: ConsoleEnd): string {
-  const said = lines.map(({ message, data }) => `${message.summary} ${JSON.stringify(data)}`);
-  return [`exit code ${code}`, ...said, stderr].join('\n');
+  const messages = [...new Map(lines.map((line) => [line.id, line])).values()].filter(({ data }) => data !== null);
+  return [
+    `exit code ${code}`,
+    ...messages.slice(-DESCRIBED_MESSAGES).map(({ message, data }) => `${message.summary} ${detailsOf(data)}`),
+    ...stderr.split('\n').slice(-4),
+  ].join('\n');
+}
+
+function detailsOf(data: Data | null): string {
+  if (data?.kind === 'refusal') return data.reasons.map(({ code, text }) => `[${code}] ${text}`).join(' ');
+  if (data?.kind === 'status') return data.findings.map(({ kind, title }) => `[${kind}] ${title}`).join(' ');
+  return data?.kind === 'run' ? `[${data.state}]` : '';
+}
+
+/** The last card of a run, as JSON text. */
+export function cardOf(end: ConsoleEnd): string {
+  return JSON.stringify(end.lines.findLast((line) => line.data?.kind === 'run')?.message ?? null);
 }
 
 function isKind<K extends Data['kind']>(data: Data | null, kind: K): data is DataOf<K> {
