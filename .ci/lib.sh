@@ -1,25 +1,88 @@
-# Shell functions of .ci/run: keep the count, make the unprivileged clone, read vitest's JSON.
-PASSED=0 FAILED=0 FAILURES="" LIMIT=0 RUNNING=
-WORK=$(mktemp -d) CI_USER=lockstep-ci
-chmod 755 "$WORK"
-USER_HOME=$WORK/home CLONE=$WORK/home/lockstep
+# Shared by .ci/run and .ci/full: the unprivileged clone, stages with time limits, and the closing report.
+# shellcheck shell=bash
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+CI_USER=lockstep-ci
+# Random kills and faults are the same in every run, so that a commit has one verdict.
+SEED=1
+INSTALL_AND_DEMO='cd / && rm -rf "$HOME/installed" && npm install -g --prefix "$HOME/installed" "$HOME"/lockstep-*.tgz &&
+  "$HOME/installed/bin/lockstep" demo'
+PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
+# With the heading and the counts this stays within the last 60 lines. A failure report (test/support/failure-report.ts) is shorter.
+FAILURE_LINES=55
 
-section() { printf '\n== %s\n' "$1"; }
+PASSED=0 FAILED=0 SUMMARY='' FIRST_FAILED='' RUNNING=''
 
-# record passed|failed NAME [COUNT]
-record() {
-  if [ "$1" = passed ]; then PASSED=$((PASSED + ${3:-1})); else FAILED=$((FAILED + ${3:-1})); FAILURES="$FAILURES
-  $2"; fi
+# Installs the packages, then clones the committed HEAD for an unprivileged user and runs the only `npm ci`.
+prepare() {
+  WORK=$(mktemp -d)
+  chmod 755 "$WORK"
+  USER_HOME=$WORK/home CLONE=$WORK/home/lockstep
+  trap finish EXIT
+  trap 'FAILED=$((FAILED + 1)); echo "Interrupted."; exit 1' INT TERM
+  if [ "$(id -u)" != 0 ]; then
+    echo "Real LXD daemons need root: run this as root on a Debian 12 machine of its own." >&2
+    FAILED=1
+    exit 1
+  fi
+  [ -z "$(git -C "$ROOT" -c safe.directory='*' status --porcelain 2>/dev/null)" ] || echo "Note: uncommitted changes are not tested."
+  stage "Debian packages" 600 on_host "apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq \
+    --no-install-recommends g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 procps sqlite3 curl \
+    faketime zsh fish tcsh prometheus systemd debhelper" || exit
+  create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
+  stage "npm ci" 900 as_user "npm ci" || exit
 }
 
-# check NAME SECONDS COMMAND...: one thing that passes or fails
-check() {
-  local name=$1 limit=$2 from=$SECONDS; shift 2
-  if run_limited "$limit" "$@"; then record passed "$name"; else record failed "$name"; fi
-  printf -- '-- %s: %ss\n' "$name" $((SECONDS - from))
+create_clone() {
+  # The account's home only has to exist, for sshd. Each run sets a $HOME of its own.
+  if id "$CI_USER" >/dev/null 2>&1; then
+    usermod --home / "$CI_USER" >/dev/null || return
+  else
+    useradd --system --shell /bin/bash --no-create-home --home-dir / "$CI_USER" || return
+  fi
+  mkdir -p "$USER_HOME" && git -c safe.directory='*' clone -q "$ROOT" "$CLONE" && chown -R "$CI_USER": "$USER_HOME"
 }
 
-# supervise COMMAND...: at most $LIMIT seconds. Its process is noted, so that an interrupted run ends what it started and nothing else.
+# stage NAME SECONDS RUNNER COMMAND: counts as one test. RUNNER is on_host, as_user or as_root.
+stage() { run_stage single "$@"; }
+
+# test_stage NAME SECONDS RUNNER COMMAND: counts the tests of its line "WORD: N passed, N failed". It fails without such a line, and
+# a skipped test is a failure too: this machine has everything that a test needs.
+test_stage() { run_stage counted "$@"; }
+
+run_stage() {
+  local kind=$1 name=$2 runner=$4 command=$5 started=$SECONDS status=0 passed=1 failed=0 skipped=0 log=$WORK/stage.log copier
+  LIMIT=$3
+  printf '\n== %s\n' "$name"
+  exec 3> >(tee "$log")
+  copier=$!
+  "$runner" "$command" >&3 2>&1 3>&- || status=$?
+  exec 3>&-
+  wait "$copier"
+  if [ "$kind" = counted ]; then
+    read -r passed failed skipped < <(sed -nE 's/^[a-z]+: ([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log" | tail -n 1)
+    passed=${passed:-0} failed=${failed:-0} skipped=${skipped:-0}
+  elif [ "$status" != 0 ]; then
+    passed=0
+  fi
+  local problem=''
+  if [ "$status" != 0 ] && [ $((SECONDS - started)) -ge "$LIMIT" ]; then problem="timed out after $LIMIT s"
+  elif [ "$failed" != 0 ]; then problem="$failed failed"
+  elif [ "$status" != 0 ]; then problem="exit code $status"
+  elif [ "$skipped" != 0 ]; then problem="$skipped skipped"
+  elif [ "$passed" = 0 ]; then problem="no test ran"
+  fi
+  PASSED=$((PASSED + passed))
+  SUMMARY+=$(printf '\n%5s s  %s: %s' $((SECONDS - started)) "$name" "${problem:-ok}")
+  [ -n "$problem" ] || return 0
+  FAILED=$((FAILED + (failed > 0 ? failed : 1)))
+  if [ -z "$FIRST_FAILED" ]; then
+    FIRST_FAILED="$name ($problem)"
+    cp "$log" "$WORK/failed.log"
+  fi
+  return 1
+}
+
+# Runs for at most $LIMIT seconds. The pid is noted, so that an interrupted run ends what it started and nothing else.
 supervise() {
   local status=0
   timeout -k 20 "$LIMIT" "$@" </dev/null &
@@ -29,83 +92,41 @@ supervise() {
   return "$status"
 }
 
-# enclosed COMMAND...: with a process table of its own: whatever it leaves running ends with it, also what made itself a daemon.
-enclosed() { supervise unshare --fork --pid --kill-child --mount-proc "$@"; }
+# In a PID namespace of its own, so that whatever it leaves running ends with it, daemons included.
+contained() { supervise unshare --fork --pid --kill-child --mount-proc "$@"; }
 
-# The command may be one of the functions below, so the limit is passed on in $LIMIT.
-run_limited() {
-  LIMIT=$1; shift
-  case $1 in as_user | in_clone) "$@" ;; *) supervise "$@" ;; esac
-}
+on_host() { supervise bash -c "$1"; }
 
-# check_vitest NAME SECONDS FUNCTION COMMAND JSON: each test counts; no file or no test is a failure, a skipped test too
-check_vitest() {
-  local name=$1 limit=$2 how=$3 command=$4 json=$5 from=$SECONDS status=0 line
-  LIMIT=$limit
-  "$how" "$command" || status=$?
-  printf -- '-- %s: %ss\n' "$name" $((SECONDS - from))
-  line=$(node -e '
-    const r = JSON.parse(require("fs").readFileSync(process.argv[1], "utf8"));
-    const failed = r.numFailedTests + r.numPendingTests + r.numTodoTests;
-    console.log(r.numPassedTests, failed);
-  ' "$json" 2>/dev/null) || line="0 1"
-  set -- $line
-  [ "$1" -gt 0 ] && record passed "$name" "$1"
-  [ "$2" -gt 0 ] && record failed "$name: $2" "$2"
-  if [ "$status" != 0 ] && [ "$2" = 0 ]; then record failed "$name: exit $status"; fi
-  if [ "$1" = 0 ] && [ "$2" = 0 ]; then record failed "$name: no test ran"; fi
-}
-
-# check_runs NAME SECONDS FUNCTION COMMAND LOG: each run of the kill matrix, or of the faults, counts; no count is a failure
-check_runs() {
-  local name=$1 limit=$2 how=$3 command=$4 log=$5 from=$SECONDS status=0 line copier
-  LIMIT=$limit
-  exec 3> >(tee "$log"); copier=$!
-  "$how" "$command" >&3 2>&1 || status=$?
-  exec 3>&-; wait "$copier"
-  printf -- '-- %s: %ss\n' "$name" $((SECONDS - from))
-  line=$(sed -n 's/^[a-z]*: \([0-9]*\) passed, \([0-9]*\) failed$/\1 \2/p' "$log" | tail -1)
-  set -- ${line:-0 1}
-  [ "$1" -gt 0 ] && record passed "$name" "$1"
-  [ "$2" -gt 0 ] && record failed "$name: $2" "$2"
-  if [ "$status" != 0 ] && [ "$2" = 0 ]; then record failed "$name: exit $status"; fi
-}
-
-new_user_and_clone() {
-  local tries=30
-  if ! id "$CI_USER" >/dev/null 2>&1; then
-    useradd --system --shell /bin/bash --home-dir "$USER_HOME" "$CI_USER"
-  else
-    # One of an earlier run has a home that is gone; it can't be given another while processes of an interrupted run still end.
-    until usermod --home "$USER_HOME" "$CI_USER"; do
-      tries=$((tries - 1))
-      [ "$tries" -gt 0 ] || { record failed "user $CI_USER is still in use by an earlier run"; exit 1; }
-      sleep 1
-    done
-  fi
-  mkdir -p "$USER_HOME"
-  git -c safe.directory='*' clone -q "$HERE" "$CLONE"
-  chown -R "$CI_USER": "$USER_HOME"
-}
-
-# as_user COMMAND: in the clone, unprivileged, with Node's own headers where the machine has them (no download)
+# In the clone, unprivileged. Node's own headers save a download where the machine has them.
 as_user() {
   local node_dir=
   [ -e /usr/include/node/node.h ] && node_dir=/usr
-  enclosed runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
+  contained runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
     ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 bash -c "$1"
 }
 
-in_clone() {
-  enclosed env -C "$CLONE" NO_COLOR=1 bash -c "$1"
+# In the clone. It belongs to root meanwhile: git and npm treat another user's checkout differently.
+as_root() {
+  local status=0
+  chown -R root: "$CLONE"
+  contained env -C "$CLONE" NO_COLOR=1 bash -c "$1" || status=$?
+  chown -R "$CI_USER": "$CLONE"
+  return "$status"
 }
 
+# The last line is always "N passed, N failed".
 finish() {
-  local status=0
-  if [ -n "$RUNNING" ]; then kill "$RUNNING" 2>/dev/null; wait "$RUNNING"; fi
+  if [ -n "$RUNNING" ]; then
+    kill "$RUNNING" 2>/dev/null
+    wait "$RUNNING"
+  fi
+  printf '\n== Stages%s\n%5s s  total\n' "$SUMMARY" "$SECONDS"
+  if [ -n "$FIRST_FAILED" ]; then
+    printf '\n== First failed stage: %s\n' "$FIRST_FAILED"
+    tail -n "$FAILURE_LINES" "$WORK/failed.log" | awk '{ print }'
+  fi
   rm -rf "$WORK"
-  [ -n "$FAILURES" ] && printf '\nFailed:%s\n' "$FAILURES"
-  if [ "$FAILED" -gt 0 ] || [ "$PASSED" = 0 ]; then status=1; fi
   printf '%s passed, %s failed\n' "$PASSED" "$FAILED"
-  exit $status
+  if [ "$FAILED" = 0 ] && [ "$PASSED" != 0 ]; then exit 0; fi
+  exit 1
 }

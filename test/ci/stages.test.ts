@@ -1,0 +1,45 @@
+/** How `.ci/lib.sh` judges a stage, and that a failure can be read from the last 60 lines. */
+import { spawnSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { ROOT } from '../support/build.ts';
+import { formatFailures } from '../support/failure-report.ts';
+
+function runStages(stages: string, output = '') {
+  const script = `set -u; . .ci/lib.sh; WORK=$(mktemp -d); trap finish EXIT; ${stages}`;
+  const env = { ...process.env, OUTPUT: output };
+  const { status, stdout } = spawnSync('bash', ['-c', script], { cwd: ROOT, encoding: 'utf8', env });
+  return { status, lines: stdout.trimEnd().split('\n') };
+}
+
+describe.skipIf(process.platform !== 'linux')('a stage', () => {
+  test.each([
+    ['stage a 60 on_host true; test_stage b 60 on_host "echo tests: 3 passed, 0 failed"', 0, '4 passed, 0 failed'],
+    ['stage a 60 on_host false || exit; stage b 60 on_host true', 1, '0 passed, 1 failed'],
+    ['test_stage a 60 on_host "echo tests: 3 passed, 2 failed, 4 skipped; exit 1"', 1, '3 passed, 2 failed'],
+    ['test_stage a 60 on_host "echo tests: 3 passed, 0 failed, 1 skipped"', 1, '3 passed, 1 failed'],
+    ['test_stage a 60 on_host "echo tests: 3 passed, 0 failed; exit 1"', 1, '3 passed, 1 failed'],
+    ['test_stage a 60 on_host "echo no counts"', 1, '0 passed, 1 failed'],
+    ['stage a 1 on_host "exec sleep 60"', 1, '0 passed, 1 failed'],
+  ])('%s ends with %i and "%s"', (stages, status, last) => {
+    const ended = runStages(stages);
+    expect([ended.status, ended.lines.at(-1)]).toEqual([status, last]);
+  });
+
+  test('that failed ends with the test name, the assertion and the timeline, however long each is', () => {
+    const many = (word: string) => Array.from({ length: 200 }, (_, index) => `${word} ${index}`);
+    const message = [...many('context'), 'expected paused to be succeeded'].join('\n');
+    const failures = many('test').map((name) => ({ name, message, where: 'at a.ts:1', timeline: many('entry') }));
+    const { lines } = runStages(
+      `test_stage smoke 60 on_host 'echo "$OUTPUT"; exit 1'; stage later 60 on_host 'seq 100'`,
+      [...many('noise'), formatFailures(failures), 'Ran 1 test file in 1 s.', 'tests: 0 passed, 200 failed'].join('\n'),
+    );
+    expect(lines.slice(-60)).toEqual(
+      expect.arrayContaining([
+        '== First failed stage: smoke (200 failed)',
+        'FAILED: test 0',
+        '  expected paused to be succeeded',
+        '  entry 199',
+      ]),
+    );
+  });
+});
