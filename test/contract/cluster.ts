@@ -14,6 +14,8 @@ import { loadConfig } from '../../src/config/load.ts';
 import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
 import type { Data } from '../../src/domain/data.ts';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { refusalCodesOf } from '../../src/domain/planner/answer.ts';
+import { isProbeIncomplete, isRefusalInconclusive } from '../../src/domain/planner/inconclusive.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
 import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
@@ -34,8 +36,7 @@ interface ContractCluster {
 
 export type MakeCluster = (scenario: string) => Promise<ContractCluster>;
 
-/** A crash loop blurs one look in many; what is expected has to come within so many. */
-const LOOKS = 4;
+const MAX_PROBES = 4;
 
 /** Reads only. `scenarios`: those to look at; all when left out. */
 export function testLooks(name: string, make: MakeCluster, scenarios: readonly string[] = Object.keys(EXPECTED)): void {
@@ -50,7 +51,7 @@ export function testLooks(name: string, make: MakeCluster, scenarios: readonly s
       const expected = EXPECTED[scenario];
       if (expected === undefined) throw new Error(`nothing is expected of ${scenario}`);
       await using(make, scenario, async ({ config }) => {
-        expect(await lookUntil(prober, requireCluster(config), expected)).toEqual(expected);
+        expect(await probeAndPlan(prober, requireCluster(config))).toEqual(expected);
       });
     });
 
@@ -102,9 +103,9 @@ export function requireCluster(config: string): ClusterConfig {
   return cluster;
 }
 
-/** What the last look said: the expected, or that which stayed different. */
-async function lookUntil(prober: Prober, cluster: ClusterConfig, expected: Expected): Promise<Expected> {
-  for (let look = 1; ; look += 1) {
+/** Probes again only where the commands do: what is expected plays no part in it. */
+async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Expected> {
+  for (let attempt = 1; ; attempt += 1) {
     const observation = await prober.probe(cluster);
     const diagnosis = diagnose(observation, releaseTable);
     const planned = planRecovery(
@@ -127,7 +128,11 @@ async function lookUntil(prober: Prober, cluster: ClusterConfig, expected: Expec
           ? planned.reasons.map(({ code }) => code)
           : { strategy: planned.plan.strategy, stages: planned.plan.stages.map(({ steps }) => stageText(steps)) },
     };
-    if (look === LOOKS || JSON.stringify(seen) === JSON.stringify(expected)) return seen;
+    const result = { observation, diagnosis };
+    const isInconclusive =
+      isProbeIncomplete(result) ||
+      (planned.kind === 'refusal' && isRefusalInconclusive(refusalCodesOf(planned), result));
+    if (attempt === MAX_PROBES || !isInconclusive) return seen;
   }
 }
 
