@@ -137,7 +137,10 @@ export function describeEnd({ code, lines, stderr }: ConsoleEnd): string {
   return [
     `exit code ${code}`,
     ...messages.slice(-DESCRIBED_MESSAGES).map(({ message, data }) => `${message.summary} ${detailsOf(data)}`),
-    ...stderr.split('\n').slice(-4),
+    ...stderr
+      .split('\n')
+      .filter((line) => line !== '')
+      .slice(-4),
   ].join('\n');
 }
 
