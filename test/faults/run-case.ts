@@ -62,7 +62,7 @@ export async function runFault(world: World, one: FaultCase): Promise<FaultRepor
     const second = await goOn(world, state, [asked, '/as bob', 'approve']);
     states.push(stateOf(second));
     if (!one.then.some((each) => each === states[1])) {
-      wrong.push(`after a retry it is ${states[1] ?? ''}: ${cardOf(second)}`);
+      wrong.push(`after a retry it is ${states[1] ?? ''}: ${cardOf(second)}\n${describeEnd(second)}`);
     }
     if (states[1] === 'succeeded') wrong.push(...(await lies(world)));
   }
@@ -122,12 +122,17 @@ async function goOn(world: World, state: string, anew: readonly string[]): Promi
 
 /** Daemons that failed because of the fault say so last, and are not patched: at their next start they fail for their first reason. */
 async function waitUntilBehindAgain({ lab }: World): Promise<void> {
-  const lastError = 'journalctl --no-pager -o cat -u snap.lxd.daemon | grep Error: | tail -n 1';
-  for (const { name } of lab.members) {
-    await lab.waitUntil(`${name} fails on its version again`, async () =>
-      (await lab.sh(name, lastError)).stdout.includes('version is behind'),
-    );
-  }
+  const errors = 'journalctl --no-pager -o cat -u snap.lxd.daemon | grep Error:';
+  await Promise.all(
+    lab.members.map(async ({ name }) => {
+      const read = async (): Promise<readonly string[]> => (await lab.must(name, errors)).split('\n');
+      // The start that is in progress may still have met the fault.
+      const known = (await read()).length + 1;
+      await lab.waitUntil(`${name} fails on its version again`, async () =>
+        (await read()).slice(known).some((line) => line.includes('version is behind')),
+      );
+    }),
+  );
 }
 
 /** What a success must not leave: checked on the members, without Lockstep. */

@@ -14,6 +14,7 @@ import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
 import { DISCORD, openDiscord, openSlack, SLACK, type Cleanup } from '../e2e/support/chat-world.ts';
 import { buttonLabels } from '../e2e/support/sides.ts';
 import type { SlackServer } from '../support/slack/server.ts';
+import type { Delivery } from '../support/slack/types.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import type { Answer, Order, ServicePlace, Sight, Size } from './service.ts';
 import type { LeapingTime } from './time.ts';
@@ -118,6 +119,17 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
     await slack.sockets.connected(1);
     await discord.gateway.connected(1);
   };
+  /**
+   * After a leap in time, Slack's SDK takes its last ping for unanswered and replaces the socket. What met no socket never reached
+   * Lockstep, and is sent again over the next one.
+   */
+  const deliver = async (send: () => Delivery | null): Promise<void> => {
+    await connected();
+    if ((await send()?.ack)?.kind === 'acked') return;
+    await connected();
+    const ack = await send()?.ack;
+    if (ack?.kind !== 'acked') throw new Error(`Slack could not deliver: ${JSON.stringify(ack)}`);
+  };
 
   return {
     dataDir: data.path,
@@ -147,15 +159,13 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
       if (what === 'discord') discord.gateway.drop();
       await connected();
     },
-    async type(line) {
-      await slack.command(SLACK.ada, SLACK.channel, line).ack;
-    },
+    type: (line) => deliver(() => slack.command(SLACK.ada, SLACK.channel, line)),
     async approve(on) {
       if (on === 'slack') {
         const card = await found(slack, () =>
           slack.world.messages.findLast((one) => !one.deleted && offers(one.blocks)),
         );
-        await slack.click(SLACK.ben, { channel: card.channel, ts: card.ts }, APPROVE).delivery?.ack;
+        await deliver(() => slack.click(SLACK.ben, { channel: card.channel, ts: card.ts }, APPROVE).delivery);
         return;
       }
       const { messages } = discord.world;
