@@ -7,7 +7,7 @@ import { describeMissingPrograms } from './support/programs.ts';
 import { SummaryReporter } from './support/reporter.ts';
 
 /** Files that start rehearsal clusters. They come first, since a long one at the end would keep a single core busy. */
-const CLUSTERS = /\/test\/(?:e2e\/|rehearsal\/(?:contract-looks|host)\.|docs\/commands\.)/;
+const CLUSTERS = /\/test\/(?:e2e\/|rehearsal\/contract-looks\.|docs\/commands\.)/;
 
 class ClustersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -39,6 +39,8 @@ export default defineConfig({
     // Modules are loaded once per worker and not once per file, which would cost more than the tests: no file may leave anything
     // behind for the next.
     isolate: false,
+    // Keeps transformed modules between runs, keyed by their content.
+    experimental: { fsModuleCache: true },
     // One more than there are cores: many tests wait for a child process or a socket.
     maxWorkers: availableParallelism() + 1,
     // In MB. Properties make much that is garbage at once, and with little room for it most time goes into collecting.

@@ -38,10 +38,10 @@ const rows: readonly (readonly [string, Row, Attempt['body']])[] = [
 const REFUSED_ALOUD = new Set(['n', 'o', 'c', 'w', 'e', 'g']);
 const DECISIONS: ReadonlySet<PolicyAction | null> = new Set(['approve', 'break-glass']);
 
-/** The short suite has all rows of the defaults and the first rows that each other policy changes; the long suite has the rest. */
+/** The short suite has all rows of the defaults and the first row that each other policy changes; the long suite has the rest. */
 function rowsUnder(policy: PolicyName): typeof rows {
   const changed = rows.filter(([, row]) => expectedOf(row, policy) !== row.defaults);
-  const short = policy === 'defaults' ? rows : changed.slice(0, 4);
+  const short = policy === 'defaults' ? rows : changed.slice(0, 1);
   return rows.filter((row) => short.includes(row) !== LONG);
 }
 

@@ -27,7 +27,7 @@ async function guarded(
   return { code: await code, stdout, stderr };
 }
 
-describe('a process guarded as the service is', () => {
+describe('a process guarded as the service is', { tags: 'long' }, () => {
   test('outlives a WebSocket that fails to connect after its owner stopped listening', async () => {
     const ended = await guarded(`
       const server = createServer((socket) => socket.resetAndDestroy()).listen(0, '127.0.0.1', () => {

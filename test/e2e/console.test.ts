@@ -146,10 +146,10 @@ describe('the command line', () => {
   test.each([
     [['frobnicate'], 'no command'],
     [['console', '--jsno'], 'Did you mean --json?'],
-    [['console', '--config', 'absent.yaml'], 'There is no such file'],
   ])('%j ends with 2, one sentence and a next step', endsWith);
 
   test.each([
+    [['console', '--config', 'absent.yaml'], 'There is no such file'],
     [['consle'], 'Did you mean console?'],
     [['console', '--as', 'a b'], '--as takes a name'],
     [['console', 'extra'], 'no argument'],

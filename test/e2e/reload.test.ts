@@ -1,4 +1,8 @@
-/** `lockstep reload` beside a process that holds the data directory as the service does. */
+/**
+ * `lockstep reload` beside a process that holds the data directory as the service does.
+ *
+ * @module-tag long
+ */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,8 @@
-/** The service while something else has its data directory. Nothing is connected to: that comes after the directory. */
+/**
+ * The service while something else has its data directory. Nothing is connected to: that comes after the directory.
+ *
+ * @module-tag long
+ */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +52,7 @@ test('it ends with 2 and says who has the directory', async () => {
   expect(ended.stderr).toContain('in use by process');
 });
 
-test('with --wait it says so and waits, until it is told to end', { tags: 'long' }, async () => {
+test('with --wait it says so and waits, until it is told to end', async () => {
   const { child, ended } = start('--wait');
   if (child.stderr === null) throw new Error('the child has no standard error');
   const [said] = (await once(child.stderr, 'data')) as [string];

@@ -1,4 +1,8 @@
-/** Laying a revision ready, on a member that is a directory, with small stand-ins for snapd and unsquashfs. */
+/**
+ * Laying a revision ready, on a member that is a directory, with small stand-ins for snapd and unsquashfs.
+ *
+ * @module-tag long
+ */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../src/domain/facts/observation.ts';

@@ -1,4 +1,8 @@
-/** The rehearsal as a host: what comes in over SSH runs under the real `sh`, and nothing of this machine is touched. */
+/**
+ * The rehearsal as a host: what comes in over SSH runs under the real `sh`, and nothing of this machine is touched.
+ *
+ * @module-tag long
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -127,7 +131,7 @@ describe('texts', () => {
     expect(await run('snap stop lxd', 'm1', false)).toMatchObject({ kind: 'exited', code: 1 });
   });
 
-  test('a hanging call ends by its own timeout, and the member answers on', { tags: 'long' }, async () => {
+  test('a hanging call ends by its own timeout, and the member answers on', async () => {
     const stop = `systemctl stop snap.lxd.daemon.unix.socket; kill -TERM "$(cat ${COMMON}/lxd.pid)"; sleep 1`;
 
     expect(outputOf(await run(`${stop}; timeout 1 lxd waitready; echo $?; id -u`, 'm3'))).toBe('124\n0\n');
@@ -153,7 +157,7 @@ describe('stand-ins', () => {
     );
   });
 
-  test('snap and systemctl speak as on a real host', { tags: 'long' }, async () => {
+  test('snap and systemctl speak as on a real host', async () => {
     const show = 'systemctl show -p UnitFileState --value snap.lxd.daemon.service snap.lxd.daemon.unix.socket';
     expect(outputOf(await run('snap changes lxd 2>&1', 'm2'))).toBe('no changes found\n');
     expect(outputOf(await run(`snap stop --disable lxd >/dev/null; ${show}`, 'm2'))).toBe('static\n\ndisabled\n');

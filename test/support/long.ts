@@ -9,9 +9,9 @@ export const TAGS = [
 
 export const LONG = process.env['SUITE'] === 'long';
 
-/** The number of runs of an expensive property: a fifth in the short suite. */
+/** The number of runs of an expensive property: a tenth in the short suite. */
 export function tries(long: number): number {
-  return LONG ? long : Math.ceil(long / 5);
+  return LONG ? long : Math.ceil(long / 10);
 }
 
 /** For a long list of similar cases: every tenth in the short suite, the others in the long suite. */

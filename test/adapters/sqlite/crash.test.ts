@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { requireRunId } from '../../../src/domain/base/ids.ts';

@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -67,7 +68,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe(`${body}\n`);
   });
 
-  test('drains 50 MB and keeps the cap', { tags: 'long' }, async () => {
+  test('drains 50 MB and keeps the cap', async () => {
     const sshd = await start();
     const before = process.memoryUsage().rss;
     const text = 'head -c 52428800 /dev/zero; exit 9';
@@ -77,7 +78,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(80 * 1024 * 1024);
   });
 
-  test('whose session process is killed mid-exec is lost', { tags: 'long' }, async () => {
+  test('whose session process is killed mid-exec is lost', async () => {
     const sshd = await start();
     const transport = harness.transport();
     const outcome = await transport.exec(targetOf(sshd), { text: KILL_SESSION, timeoutMs: 25_000 });
@@ -90,7 +91,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('for a user without a shell is exited 1, with the words of nologin', { tags: 'long' }, async () => {
+  test('for a user without a shell is exited 1, with the words of nologin', async () => {
     const shell = harness
       .world()
       .writeFile('nologin', '#!/bin/sh\necho This account is currently not available.\nexit 1\n');
@@ -105,12 +106,12 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  test('with one login attempt and the wrong key is auth-failed', { tags: 'long' }, async () => {
+  test('with one login attempt and the wrong key is auth-failed', async () => {
     const sshd = await start('MaxAuthTries 1', 'AuthorizedKeysFile none');
     expect(await harness.transport().exec(targetOf(sshd), request)).toMatchObject({ kind: 'auth-failed' });
   });
 
-  test('that exchanges new session keys all the time still answers', { tags: 'long' }, async () => {
+  test('that exchanges new session keys all the time still answers', async () => {
     const sshd = await start('RekeyLimit 64K');
     const text = 'head -c 1000000 /dev/zero';
     const outcome = await harness.transport().exec(targetOf(sshd), { text, timeoutMs: 25_000 });
@@ -126,7 +127,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(stdoutOf(outcome)).toBe('inside\n');
   });
 
-  test('presents all its host keys to a scan', { tags: 'long' }, async () => {
+  test('presents all its host keys to a scan', async () => {
     const sshd = await start();
     const result = await scanHostKeys(
       { label: 'm1', host: sshd.host, port: sshd.port, ssh: targetOf(sshd).ssh },
@@ -145,7 +146,7 @@ describe.skipIf(obstacle !== null)(title, () => {
     expect(await transport.exec(targetOf(sshd), request)).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('takes a key from a real ssh-agent', { tags: 'long' }, async (context) => {
+  test('takes a key from a real ssh-agent', async (context) => {
     const socket = join(harness.world().directory, 'agent.sock');
     const agent = spawn(OPENSSH_TOOLS.agent, ['-D', '-a', socket], { stdio: ['ignore', 'pipe', 'ignore'] });
     const started = await new Promise<boolean>((resolve) => {

@@ -15,7 +15,7 @@ import { LONG } from '../../support/long.ts';
 
 /** The suite plays the same sequences each time; `npm run test:model` plays new ones, or those of a seed that failed. */
 const ASKED = process.env['MODEL_RUNS'];
-const RUNS = Number(ASKED ?? (LONG ? 200 : 20));
+const RUNS = Number(ASKED ?? (LONG ? 200 : 8));
 const SEED = process.env['MODEL_SEED'] ?? (ASKED === undefined ? '1' : undefined);
 const PARAMETERS = { numRuns: RUNS, ...(SEED === undefined ? {} : { seed: Number(SEED) }) };
 
