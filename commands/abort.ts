@@ -10,6 +10,7 @@ export const abort = defineCommand({
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a'],
   meantBy: ['stop', 'cancel'],
+  decides: () => true,
   handle: async (call, { run }) => {
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
     const chosen = await chooseRun(call, { id: run, fits, command: 'abort' });

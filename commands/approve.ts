@@ -5,7 +5,7 @@ import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const approve = defineCommand({
   name: 'approve',
-  summary: 'Approves a run that waits for it, and starts it.',
+  summary: 'Approves a run that waits for it, and starts or continues it.',
   params: {
     run: argument({ kind: 'run' }, 'Which run; without it the only one that waits for approval.'),
     'confirm-stop': option(
@@ -26,6 +26,7 @@ export const approve = defineCommand({
     'approve r4k2x9a --break-glass "m3 burnt down"',
   ],
   meantBy: ['yes', 'ok', 'lgtm'],
+  decides: () => true,
   handle: async (call, values) => {
     const chosen = await chooseRun(call, { id: values.run, fits: ['awaiting-approval'], command: 'approve' });
     if (!chosen.ok) {

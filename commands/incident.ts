@@ -35,6 +35,7 @@ export const incident = defineCommand({
     'incident list',
   ],
   meantBy: ['note', 'ack', 'resolve'],
+  decides: ({ act }) => act !== 'list' && act !== 'note',
   handle: (call, { cluster, ...values }) =>
     handleIncident(call, { ...values, cluster: cluster === null ? null : requireCluster(call.deps, cluster) }),
 });

@@ -13,6 +13,7 @@ export const reject = defineCommand({
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait for the night'],
   meantBy: ['no', 'deny'],
+  decides: () => true,
   handle: async (call, { run, why }) => {
     const question = { id: run, fits: ['awaiting-approval'], command: 'reject' } as const;
     const chosen = await chooseRunWithWords(call, question, why);

@@ -20,6 +20,7 @@ export const resume = defineCommand({
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],
   meantBy: ['continue', 'retry'],
+  decides: () => true,
   handle: async (call, { run, step, verdict }) => {
     const chosen = await chooseRun(call, { id: run, fits: ['paused'], command: 'resume' });
     if (!chosen.ok) {

@@ -3,7 +3,7 @@
  * the values that can be read, whatever is wrong beside them, so that all problems are told at once.
  */
 import { CLUSTER_NAME_PATTERN } from '../domain/base/ids.ts';
-import { CHATS } from '../domain/policy/person.ts';
+import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/policy/person.ts';
 import { CLUSTER_FAULTS, type Second } from '../words/configuration/clusters.ts';
 import { FILE_FAULTS } from '../words/configuration/files.ts';
 import { emptyKey } from '../words/configuration/yaml.ts';
@@ -58,6 +58,7 @@ export function checkRules(reading: Reading, top: Field, around: Surroundings): 
     checkLogin(reading, findField(cluster, 'ssh'), around);
     checkKnownHosts(reading, findField(cluster, 'ssh', 'knownHosts'), around);
     warnOfEverybody(reading, cluster);
+    warnOfUnmentioned(reading, findField(cluster, 'notify'));
     checkApprovers(reading, cluster);
     checkDays(reading, findField(cluster, 'changeWindow'));
   }
@@ -154,6 +155,14 @@ function warnOfEverybody(reading: Reading, cluster: Field): void {
   for (const field of mayChange.filter((one) => one !== undefined)) {
     if (itemsOf(field, PRINCIPAL).includes('*')) warn(reading, field.line, field.where, CLUSTER_FAULTS.everybody());
   }
+}
+
+function warnOfUnmentioned(reading: Reading, notify: Field | undefined): void {
+  const named = itemsOf(notify, PRINCIPAL);
+  const mentioned = new Set(limitMentions(named));
+  const rest = named.filter((principal) => !mentioned.has(principal));
+  if (notify === undefined || rest.length === 0) return;
+  warn(reading, notify.line, notify.where, CLUSTER_FAULTS.unmentioned(MAX_MENTIONS, rest));
 }
 
 /** People who are named one by one can be counted; a group or a role can't. */

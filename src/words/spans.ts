@@ -53,6 +53,14 @@ export function spanFaultWords(fault: MomentFault): string {
       return 'has no time of day: write one behind it, as in 04:00';
     case 'no-such-day':
       return 'is no day of the calendar';
+    case 'in-the-past':
+      return 'is in the past: for a time from now, write 2h';
+    case 'no-such-offset':
+      return 'has an invalid UTC offset: write it as in 18:00+01:00';
+    case 'remark':
+      return 'has text in parentheses that is not understood: write the time in UTC or with its offset, as in 18:00+01:00';
+    case 'other-weekday':
+      return 'names a weekday that does not match its date: leave one of them out';
     case 'two-days':
       return `could be ${fault.one} or ${fault.other}: write one of them`;
     default:

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { calledToApprove, calledToIncident } from '../../src/app/run/called.ts';
+import { goodYaml, requireConfig } from '../config/support.ts';
 
 const cluster = {
   notify: ['slack:group:S1'],
@@ -20,4 +21,13 @@ test('a plan calls its approvers, but not who asked for it, nor everybody, nor a
 test('a long list of names calls the first ten', () => {
   const approvers = Array.from({ length: 40 }, (_, n) => `slack:U${n}`);
   expect(calledToApprove(cluster, { requestedBy: 'console:ada' }, { approvers })).toHaveLength(10);
+});
+
+test('the limit applies to each platform by itself, and the configuration warns about the rest', () => {
+  const notify = [...Array.from({ length: 11 }, (_, n) => `slack:U0000000${n}`), 'discord:role:123456789012345678'];
+  expect(calledToIncident({ notify })).toEqual([...notify.slice(0, 10), notify[11]]);
+  const { warnings } = requireConfig({ yaml: `${goodYaml()}    notify: [${notify.join(', ')}]\n` });
+  expect(warnings.filter(({ where }) => where.endsWith('notify'))).toMatchObject([
+    { text: expect.stringContaining(notify[10]) },
+  ]);
 });

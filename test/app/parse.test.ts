@@ -260,3 +260,32 @@ describe('any line at all', () => {
     );
   });
 });
+
+describe('a question decides nothing', () => {
+  test.each([
+    ['approve?', 'approve'],
+    ['approve r4k2x9a?', 'approve r4k2x9a'],
+    ['@Lockstep approve？', 'approve'],
+    ['¿approve?', 'approve'],
+    ['approve? --break-glass "is it down?"', 'approve --break-glass "is it down "'],
+    ['abort?', 'abort'],
+    ['reject?', 'reject'],
+    ['reject ?', 'reject'],
+    ['reject prod?', 'reject prod'],
+    ['resume? retry', 'resume retry'],
+    ['incident resolve i4k2x9a?', 'incident resolve i4k2x9a'],
+  ])('%s names the command to type', (line, command) => {
+    const problem = refuse(line);
+    expect([problem.code, phraseText(problem.next)]).toEqual(['bad-argument', command]);
+  });
+
+  test.each([
+    'status?',
+    'runs?',
+    'reject r4k2x9a why not tonight?',
+    'incident note down?',
+    'approve --break-glass "why?"',
+  ])('%s is no such question', (line) => {
+    expect(read(line).name).toBe(/^[a-z]+/.exec(line)[0]);
+  });
+});

@@ -80,3 +80,37 @@ test('the way from a dry run keeps its moment', async () => {
   const again = only(await world.type('alice', 'recover prod --at "Tue 2026-11-24 02:00Z"'), 'plan');
   expect(again.startsAt).toBe('2026-11-24T02:00:00.000Z');
 });
+
+test.each([
+  'tue 02:00 (CET)',
+  '2026-11-24 02:00 (CET)',
+  '02:00 (Berlin time)',
+  '02:00+01:00 (UTC)',
+  '02:00+01:75',
+  '02:00+15:00',
+  '-2h',
+  '2h ago',
+  'last week',
+  'month 02:00',
+  'sunrise 05:00',
+  '5 decent 02:00',
+  'tue 2026-11-25 02:00',
+  'tonight 10:00',
+])('--at "%s" is refused instead of being read in part', async (typed) => {
+  open();
+  expect(only(await world.type('alice', `recover prod --at "${typed}"`), 'problem').code).toBe('bad-argument');
+  expect(await world.store.listRuns({})).toEqual([]);
+});
+
+test('--at window skips a week in which the change to summer time removes the window', async () => {
+  open({ changeWindow: { days: ['sun'], from: '02:00', to: '03:00', timezone: 'Europe/Berlin' } });
+  world.clock.now = Date.parse('2027-03-27T12:00:00Z');
+  expect(only(await world.type('alice', 'recover prod --at window'), 'plan').startsAt).toBe('2027-04-04T00:00:00.000Z');
+});
+
+test('a start time that passes during the probe is refused, and no expired plan is made', async () => {
+  open();
+  world.beforeProbe = async () => void (world.clock.now += 90_000);
+  expect(only(await world.type('alice', 'recover prod --at 1m'), 'problem').code).toBe('bad-argument');
+  expect(await world.store.listRuns({})).toEqual([]);
+});

@@ -65,6 +65,8 @@ export interface Definition<P extends Params> {
   readonly examples: readonly string[];
   /** What people type who do not know its name; buttons say some of it. Only ever suggests the command. */
   readonly meantBy?: readonly string[];
+  /** Whether the command, with these values, decides something. Then it is refused if it is typed as a question. */
+  readonly decides?: (values: Readonly<Record<string, Value>>) => boolean;
   /** Parameters that a platform asks for in a form when the command is typed with nothing behind it. */
   readonly form?: readonly (keyof P & string)[];
   readonly handle: (call: Call, values: Values<P>) => Promise<void>;

@@ -15,6 +15,7 @@ import { findCommand, type Command } from '../call/registry.ts';
 import { tokenize, type Word } from './tokenize.ts';
 import { unknownCommand } from './unknown-command.ts';
 import { bare } from '../../domain/base/phrase.ts';
+import { findQuestion } from './question.ts';
 
 export type { ParsedLine } from './place-arguments.ts';
 
@@ -35,7 +36,9 @@ export function parseLine(
   if (!split.ok) return split;
   const { command, rest } = split.value;
   if (asksForHelp(command, rest)) return parseLine(`help ${command.name}`, commands, clusters, known);
-  return readWords(command, text, rest, vocabularyOf(commands, clusters, known));
+  const parsed = readWords(command, text, rest, vocabularyOf(commands, clusters, known));
+  const question = parsed.ok ? findQuestion(text, parsed.value) : null;
+  return question === null ? parsed : err(question);
 }
 
 export function vocabularyOf(commands: readonly Command[], clusters: readonly string[], known: Known): Vocabulary {

@@ -13,7 +13,7 @@ import { isAppointed, isPending, type CompiledStep, type Run } from '../../domai
 import { compileStep } from '../../lxd/compile.ts';
 import { type Hold, runActiveWords, waysOutWords } from '../../words/answers/control.ts';
 import { actionRecord } from '../call/action-token.ts';
-import { refuse } from '../call/answer.ts';
+import { answerProblem, refuse } from '../call/answer.ts';
 import { refusalOf } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
 import { tellWhere } from '../call/card-place.ts';
@@ -21,6 +21,7 @@ import { entryBy } from '../call/entries.ts';
 import { placesOf } from '../call/places.ts';
 import { openingHere, type Opening } from '../incident/incidents.ts';
 import { saveRecommendation } from './recommendation.ts';
+import { laterStartWords, startFaultWords } from '../../words/answers/start-time.ts';
 
 export type Accepted = Extract<Planned, { kind: 'plan' }>;
 
@@ -43,11 +44,20 @@ export function compilePlan(plan: Plan): readonly CompiledStep[] {
   );
 }
 
-/** False when another run was faster. */
+/** False when another run was faster, or the start time has passed. */
 export async function draft(call: Call, cluster: ClusterConfig, drafting: Draft): Promise<boolean> {
   const { deps } = call;
   const { run: id, planned, reason, incident } = drafting;
   const run = runOf(call, cluster, drafting);
+  // Probing and staging take time, so a start that was ahead when it was asked for may be over by now.
+  if (run.plan.startsAt !== undefined && run.plan.startsAt <= run.createdAt) {
+    await answerProblem(call, {
+      code: 'bad-argument',
+      text: startFaultWords({ of: 'passed', at: run.plan.startsAt }),
+      next: laterStartWords(),
+    });
+    return false;
+  }
   const about = { cluster: cluster.name, run: id };
   const { recommended, alternatives } = planned;
   const aside = drafting.upgrade === undefined ? {} : { upgrade: drafting.upgrade };

@@ -8,8 +8,21 @@ import { err, ok, type Result } from '../base/result.ts';
 import type { MomentFault } from '../says/span.ts';
 
 const DAY_MS = 86_400_000;
-const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
+const MONTHS = [
+  'january',
+  'february',
+  'march',
+  'april',
+  'may',
+  'june juni',
+  'july juli',
+  'august',
+  'september',
+  'october',
+  'november',
+  'december',
+];
+const WEEKDAYS = ['sunday', 'monday montag', 'tuesday', 'wednesday weds', 'thursday', 'friday', 'saturday'];
 /** Several of them stand for two zones, and half of them for summer alone. */
 const ZONE_NAMES =
   'cest|cet|eest|eet|west|wet|bst|msk|est|edt|cst|cdt|mst|mdt|pst|pdt|ist|jst|kst|hkt|sgt|aest|aedt|acst|awst|nzst|nzdt';
@@ -18,6 +31,11 @@ const TIME = new RegExp(
   String.raw`(?:^|[\s,]|(?<=\d)t)([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:[.,]\d{1,9})?)?\s*` +
     String.raw`(?:(?:utc|gmt)?\s*([+-])(\d\d?)(?::?(\d\d))?(?:\s(?:utc|gmt))?|z|utc|gmt|h|uhr|(${ZONE_NAMES}))?(?=$|[\s,])`,
 );
+
+/** The largest UTC offset in use, in minutes. */
+const MAX_OFFSET = 14 * 60;
+/** Marks a span of time as past. */
+const PAST = /^\s*(?:[-\u2212\u2013]|since\b|(?:the\s+)?(?:last|past)\b)|\bago\b/;
 
 const NO_MOMENT: MomentFault = { of: 'no-moment' };
 
@@ -36,6 +54,8 @@ interface Around {
 export function parseMomentOrSpan(text: string, now: number, direction: Direction): Result<number, MomentFault> {
   if (/^\s*(?:[01]?\d|2[0-3])\.[0-5]\d\s*$/.test(text)) return err({ of: 'dotted-time' });
   const span = parseDuration(text);
+  if (span.ok && direction === 'next' && PAST.test(text.normalize('NFKC').toLowerCase()))
+    return err({ of: 'in-the-past' });
   if (span.ok) return ok(direction === 'next' ? now + span.value : now - span.value);
   const moment = parseMoment(text, now, direction);
   if (moment.ok || moment.error.of !== 'no-moment') return moment;
@@ -44,9 +64,9 @@ export function parseMomentOrSpan(text: string, now: number, direction: Directio
 
 /** Or why it is none. */
 function parseMoment(text: string, now: number, direction: Direction): Result<number, MomentFault> {
-  const plain = text
-    .normalize('NFKC')
-    .toLowerCase()
+  const lower = text.normalize('NFKC').toLowerCase();
+  const remark = /\(([^)]*)\)\s*$/.exec(lower)?.[1]?.trim();
+  const plain = lower
     .replace(/\([^)]*\)\s*$|[\s,;!?]+$|(?<=:\d\d|[a-z])\.$/, '')
     .replace(/^\s*(?:(?:until|till|til|since|from)\s)?/, '')
     .replace(/\b(?:at|on|this)\s/g, '')
@@ -58,6 +78,11 @@ function parseMoment(text: string, now: number, direction: Direction): Result<nu
   const [time, hours = 0, minutes = 0, seconds = 0, sign, offsetHours = 0, offsetMinutes = 0, zone] =
     TIME.exec(plain) ?? [];
   if (zone !== undefined) return err({ of: 'zone-name' });
+  if (Number(offsetMinutes) > 59 || Number(offsetHours) * 60 + Number(offsetMinutes) > MAX_OFFSET)
+    return err({ of: 'no-such-offset' });
+  if (time !== undefined && remark !== undefined && !isRedundant(remark, { hasOffset: sign !== undefined }))
+    return err({ of: 'remark' });
+  if (/\btonight\b/.test(lower) && Number(hours) >= 7 && Number(hours) < 17) return err(NO_MOMENT);
   const ofDay = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
   const offset = Number(`${sign ?? ''}1`) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * 60_000;
   const date = plain.replace(time ?? '', ' ').replace(/^[\s,]+|[\s,]+$/g, '');
@@ -67,10 +92,26 @@ function parseMoment(text: string, now: number, direction: Direction): Result<nu
   return ok(day.value + ofDay - offset);
 }
 
+/**
+ * Whether a remark in parentheses can be ignored: `(UTC)`, the `(in 2 h)` of Lockstep's own cards, or the name of a zone behind its offset,
+ * as in `GMT+0100 (Central European Standard Time)`. Anything else may change what the time means.
+ */
+function isRedundant(remark: string, { hasOffset }: { readonly hasOffset: boolean }): boolean {
+  if (/^(?:utc|gmt|z)$/.test(remark)) return !hasOffset;
+  return hasOffset ? !/\d/.test(remark) : /^in\s|\sago$/.test(remark) && parseDuration(remark).ok;
+}
+
+/** The position of the name that this word spells or abbreviates; -1 for a word that only begins like one, such as `month`. */
+function indexOfName(names: readonly string[], word: string): number {
+  return word.length < 3
+    ? -1
+    : names.findIndex((spellings) => spellings.split(' ').some((name) => name.startsWith(word)));
+}
+
 /** Midnight of the day that is meant. */
 function dayOf(text: string, around: Around): Result<number, MomentFault> {
   const today = Math.floor(around.now / DAY_MS) * DAY_MS;
-  const weekday = WEEKDAYS.findIndex((name) => new RegExp(`^${name}[a-z]*$`).test(text));
+  const weekday = indexOfName(WEEKDAYS, text);
   if (text === 'today') return ok(today);
   if (text === 'tomorrow') return ok(today + DAY_MS);
   if (text === 'yesterday') return ok(today - DAY_MS);
@@ -79,7 +120,11 @@ function dayOf(text: string, around: Around): Result<number, MomentFault> {
     const sameWeek = today + (weekday - new Date(today).getUTCDay()) * DAY_MS;
     return ok(nearest(around, (step) => sameWeek + step * 7 * DAY_MS));
   }
-  return dateOf(text.replace(new RegExp(`^(?:${WEEKDAYS.join('|')})[a-z]*\\.?,?\\s+`), ''), around);
+  const [lead = '', word = ''] = /^([a-z]+)\.?,?\s+/.exec(text) ?? [];
+  const named = indexOfName(WEEKDAYS, word);
+  if (named === -1) return dateOf(text, around);
+  const date = dateOf(text.slice(lead.length), around);
+  return date.ok && new Date(date.value).getUTCDay() !== named ? err({ of: 'other-weekday' }) : date;
 }
 
 /** The first of these days that is still to come, or the last that is over. */
@@ -98,8 +143,8 @@ function dateOf(text: string, around: Around): Result<number, MomentFault> {
   const dotted = /^(\d\d?)\.\s?(\d\d?)\.(?:\s?(\d{4}))?$/.exec(text);
   if (dotted !== null) return inYear(dotted[3], dotted[2], dotted[1], around);
   const day = String.raw`(?:(\d\d?)(?:st|nd|rd|th)?\.?)`;
-  const named = new RegExp(String.raw`^(?:${day}\s)?([a-z]{3})[a-z]*\.?(?:\s${day})?(?:,?\s+(\d{4}))?$`).exec(text);
-  const month = MONTHS.indexOf(named?.[2] ?? '') + 1;
+  const named = new RegExp(String.raw`^(?:${day}\s)?([a-z]{3,})\.?(?:\s${day})?(?:,?\s+(\d{4}))?$`).exec(text);
+  const month = indexOfName(MONTHS, named?.[2] ?? '') + 1;
   if (month === 0 || (named?.[1] === undefined) === (named?.[3] === undefined)) return err(NO_MOMENT);
   return inYear(named?.[4], month, named?.[1] ?? named?.[3], around);
 }

@@ -29,7 +29,8 @@ export function nextOpening(window: ChangeWindow, now: number): number | null {
   const from = minutesOf(window.from);
   const sinceMidnight = localTime(window.timezone, now).minute;
   const thisMinute = now - (now % MINUTE_MS);
-  for (let day = 0; day <= 7; day += 1) {
+  // Two weeks: a weekly window can fall entirely into the hour that a change to summer time skips.
+  for (let day = 0; day <= 14; day += 1) {
     const guess = thisMinute + (day * MINUTES_PER_DAY + from - sinceMidnight) * MINUTE_MS;
     // The clocks may change in between; where they leave that hour out, the window opens with the next.
     const off = from - localTime(window.timezone, guess).minute;

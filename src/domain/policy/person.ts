@@ -31,3 +31,17 @@ export function describePerson(person: Person): string {
 export function isInChat(principal: string): boolean {
   return CHATS.some((chat) => principal.startsWith(`${chat}:`));
 }
+
+/** Per chat platform. A longer list should be a group or a role. */
+export const MAX_MENTIONS = 10;
+
+/** The first of these principals that a message mentions, counted for each platform by itself. */
+export function limitMentions(principals: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  return [...new Set(principals)].filter((principal) => {
+    const [platform = ''] = principal.split(':', 1);
+    const count = (counts.get(platform) ?? 0) + 1;
+    counts.set(platform, count);
+    return count <= MAX_MENTIONS;
+  });
+}

@@ -157,3 +157,7 @@ export function missingWords(
 export function tooMuchWords(command: string, extra: string, behind: string): string {
   return `${command} does not know what to do with ${typedWord(extra)}.${notAShell(behind)}`;
 }
+
+export function questionWords(command: string): string {
+  return `That reads as a question, so nothing was done. To run ${command}, type it without the question mark.`;
+}

@@ -9,7 +9,7 @@ import { typedWord } from './lines.ts';
 
 export type StartFault =
   | { readonly of: 'unread'; readonly typed: string; readonly fault: MomentFault }
-  | { readonly of: 'over' | 'too-far'; readonly at: number }
+  | { readonly of: 'over' | 'passed' | 'too-far'; readonly at: number }
   | { readonly of: 'no-window'; readonly cluster: ClusterName }
   | { readonly of: 'outside'; readonly at: number; readonly window: AccessSays };
 
@@ -19,6 +19,8 @@ export function startFaultWords(fault: StartFault): string {
       return `${typedWord(fault.typed)} ${spanFaultWords(fault.fault)}.`;
     case 'over':
       return `${momentWords(fault.at)} is over.`;
+    case 'passed':
+      return `The start time, ${momentWords(fault.at)}, passed while the plan was being prepared.`;
     case 'too-far':
       return `${momentWords(fault.at)} is more than 30 days ahead.`;
     case 'no-window':
@@ -34,4 +36,8 @@ export function otherStartWords(isOutside: boolean): string {
   return isOutside
     ? 'Name a moment within it, or take the next one with --at window.'
     : 'Name a moment in UTC, as in --at "tue 02:00".';
+}
+
+export function laterStartWords(): string {
+  return 'Choose a later time, or leave out --at to start on approval.';
 }

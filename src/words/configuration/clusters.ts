@@ -42,6 +42,10 @@ export const CLUSTER_FAULTS = {
     text: '"*" lets everybody who can write to the bot change this cluster.',
     next: 'Name people, groups or roles instead.',
   }),
+  unmentioned: (limit: number, rest: readonly string[]): Advice => ({
+    text: `An incident mentions at most ${limit} entries per chat platform. Not notified: ${rest.slice(0, limit).join(', ')}${rest.length > limit ? ' and others' : ''}.`,
+    next: 'Name a Slack user group or a Discord role instead.',
+  }),
   tooFewApprovers: (required: number, named: number): Advice => ({
     text: `${required} approvals are required, but only ${named} approver${named === 1 ? ' is' : 's are'} named.`,
     next: 'Name more people under roles.approvers, or require fewer.',
