@@ -14,7 +14,7 @@ import type { AppDeps, DoctorCheck, Runs } from './app/call/deps.ts';
 import { documentCommands } from './app/line/docs.ts';
 import { stepFigures } from './app/look/figures.ts';
 import { createInbound, type HandleInbound } from './app/door/inbound.ts';
-import { whyLapsed } from './app/call/givers.ts';
+import { checkApprovals } from './app/call/givers.ts';
 import { createPresent } from './app/run/present.ts';
 import { recordRestart } from './app/run/restart.ts';
 import { tidyStaged } from './app/run/staged.ts';
@@ -66,6 +66,8 @@ export interface Lockstep {
   readonly store: SqliteStore;
   /** Takes up what an earlier process left; resolves when each of those runs ended or paused. */
   reconcile(): Promise<readonly Run[]>;
+  /** After a reload: ends the scheduled runs that can no longer start, and returns them. */
+  reviewScheduled(): Promise<readonly Run[]>;
   /** Fires when a run has no worker any more and that could not be written: only another process can take it up. */
   readonly stranded: AbortSignal;
   runsIdle(): Promise<void>;
@@ -111,7 +113,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     log,
     codeVersion,
     failpoints: options.failpoints ?? createFailpoints(),
-    whyLapsed: (run) => whyLapsed({ store, clusters, chats }, run),
+    checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
     onChange: () => outbox.kick(),
     tell: createTeller({ store, chats, ids, log }),
     onStranded: () => stranded.abort(),
@@ -196,6 +198,7 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
       const head = store.checkHead();
       return runner.reconcile(head.ok ? null : { code: 'earlier-copy', problem: head.problem.text });
     },
+    reviewScheduled: () => runner.reviewScheduled(),
     runsIdle: () => runner.idle(),
     outboxIdle: (platform) => outbox.idle(platform),
     stop() {

@@ -226,6 +226,20 @@ describe('rules of direction', () => {
     expect(known.filter((place) => !needed.some(({ path }) => path.startsWith(place)))).toEqual([]);
   });
 
+  test('the admission check is the only way into running, and the only source of a lease', () => {
+    const using = (pattern: RegExp) =>
+      SOURCES.filter(({ text }) => pattern.test(text))
+        .map(({ path }) => path)
+        .toSorted();
+    expect(using(/\bto: 'running'/)).toEqual(['src/engine/journal.ts']);
+    expect(using(/\.enterRunning\(/)).toEqual(['src/engine/admission.ts']);
+    expect(using(/\b(?:acquireLease|grantLease)\b/)).toEqual(['src/engine/admission.ts', 'src/engine/lease.ts']);
+    expect(using(/\bmarkers\.take\(|\blease\.until = /)).toEqual(['src/engine/lease.ts']);
+    // `recordIntent` refuses without a lease, and `step.ts` sends nothing without it.
+    expect(using(/\bsendStep\(/)).toEqual(['src/engine/send.ts', 'src/engine/step.ts']);
+    expect(using(/\bsendCleanup\(/)).toEqual(['src/engine/clean-up.ts', 'src/engine/send.ts']);
+  });
+
   test('domain is synchronous', () => {
     const wrong = SOURCES.filter(
       (file) =>

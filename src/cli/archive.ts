@@ -7,10 +7,20 @@ import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { renderReport, TEXT_FORMATS, type TextFormat } from '../report/formats.ts';
 import { createSubject, type SubjectInput } from '../domain/timeline/subject.ts';
 import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
-import { archiveLines, badArchiveWords, emptyArchiveWords, notInArchive } from '../words/cli/records.ts';
+import {
+  archiveLines,
+  badArchiveWords,
+  emptyArchiveWords,
+  notInArchive,
+  unverifiedRunsWords,
+} from '../words/cli/records.ts';
 import { complain, tell } from './complain.ts';
 import { parseOptions } from './options.ts';
 import { readVersion } from './version.ts';
+import { dirname, resolve } from 'node:path';
+import { findRecordedHash } from '../adapters/sqlite/archive-audit.ts';
+import { openAudit } from '../adapters/sqlite/audit.ts';
+import { StoreError } from '../ports/store.ts';
 
 const USAGE = 'lockstep archive FILE [NAME] [--format FORMAT]';
 
@@ -30,11 +40,39 @@ export async function archiveCommand(args: readonly string[]): Promise<number> {
     tell(`lockstep: ${badArchiveWords(file, read)}`);
     return 1;
   }
+  const recorded = await findHashOf(file, read.archive);
+  if (recorded !== null && recorded !== read.archive.sha256) {
+    tell(`lockstep: ${badArchiveWords(file, { kind: 'other-file' })}`);
+    return 1;
+  }
+  if (recorded === null) tell(`lockstep: ${unverifiedRunsWords()}`);
   if (name === undefined) {
     process.stdout.write(`${overview(file, read.archive).map(visibleLine).join('\n')}\n`);
     return 0;
   }
-  return show(read.archive, name, format);
+  try {
+    return show(read.archive, name, format);
+  } catch (error) {
+    // The records of a file that nothing vouches for may lack anything.
+    if (recorded !== null) throw error;
+    tell(`lockstep: ${badArchiveWords(file, { kind: 'unreadable', reason: 'malformed' })}`);
+    return 1;
+  }
+}
+
+/** Null unless the file is in the archive folder of a data directory whose timeline records it. */
+async function findHashOf(file: string, archive: Archive): Promise<string | null> {
+  const folder = dirname(resolve(file));
+  const reader = openAudit(dirname(folder));
+  if (!reader.ok) return null;
+  try {
+    return await findRecordedHash(folder, reader.value, archive);
+  } catch (error) {
+    if (error instanceof StoreError) return null;
+    throw error;
+  } finally {
+    reader.value.close();
+  }
 }
 
 function overview(file: string, { entries, runs, incidents, last }: Archive): readonly string[] {

@@ -1,6 +1,6 @@
 /** `lockstep audit verify`: reads the whole chain, also while another process works on the data directory. */
 import { assertNever } from '../domain/base/assert-never.ts';
-import { judgeArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-file.ts';
+import { judgeArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
 import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
 import { dataFiles } from '../adapters/sqlite/data-files.ts';
 import type { Problem } from '../domain/base/problem.ts';
@@ -11,6 +11,8 @@ import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
 import { phraseText } from '../domain/base/phrase.ts';
+import { dirname } from 'node:path';
+import { corruptProblem } from '../adapters/sqlite/sqlite-problem.ts';
 
 const USAGE = shellUsageOf('audit');
 
@@ -45,7 +47,9 @@ async function verifyWith(reader: AuditReader, archives: string, expect: string 
   if (older !== null) process.stdout.write(`${describeArchives(older, archives)}\n`);
   const head = headOf(reader, verdict);
   if (!head.ok) tellProblem(head.problem);
-  return verdict.ok && head.ok && (older === null || older.kind === 'whole') ? 0 : 1;
+  const damage = verdict.ok ? reader.findDamage() : null;
+  if (damage !== null) tellProblem(corruptProblem(dirname(archives), damage));
+  return verdict.ok && damage === null && head.ok && (older === null || older.kind === 'whole') ? 0 : 1;
 }
 
 /** Null where nothing was archived, or the database itself is not whole. */
@@ -56,8 +60,7 @@ async function olderOf(
   expect: string | undefined,
 ): Promise<ArchivesVerdict | null> {
   if (!verdict.ok && verdict.reason !== 'head') return null;
-  const last = reader.archived();
-  return last.sequence === 0 ? null : judgeArchives(archives, last, expect);
+  return reader.archived().sequence === 0 ? null : judgeArchives(archives, reader, expect);
 }
 
 function describeArchives(verdict: ArchivesVerdict, archives: string): string {

@@ -1,11 +1,11 @@
 /** `lockstep backup FILE` and `lockstep restore FILE`: Lockstep's own data as one file, made while it runs and put back while it does not. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { copyOut, putBack } from '../adapters/sqlite/copies.ts';
+import { copyOut } from '../adapters/sqlite/copies.ts';
 import { dataFiles } from '../adapters/sqlite/data-files.ts';
-import { openStore } from '../adapters/sqlite/open-store.ts';
+import { restoreDatabase } from '../adapters/sqlite/restore.ts';
 import { createClock } from '../adapters/system/clock.ts';
-import { standStill } from '../app/run/restored.ts';
+import { stopRestoredRuns } from '../app/run/restored.ts';
 import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
 import { archivesApartWords, backedUpWords, backupNotWhole, restoredLines } from '../words/cli/records.ts';
 import { complain, tell } from './complain.ts';
@@ -46,19 +46,20 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
   const asked = read(args, RESTORE);
   if (typeof asked === 'number') return asked;
   const { file, dataDir } = asked;
-  const clock = createClock();
-  const command = `lockstep restore ${file}`;
-  const replaced = putBack({ from: file, dataDir, command, nowMs: clock.nowMs() });
-  if (!replaced.ok) return complain(replaced.error);
-  const opened = openStore({ dataDir, command, clock, codeVersion: readVersion() });
-  if (!opened.ok) return complain(opened.error);
-  try {
-    const stopped = await standStill(opened.value, clock.nowMs());
-    process.stdout.write(`${restoredLines(asked, replaced.value.aside, stopped).join('\n')}\n`);
-    return 0;
-  } finally {
-    await opened.value.close();
-  }
+  const nowMs = createClock().nowMs();
+  const restored = await restoreDatabase({
+    from: file,
+    dataDir,
+    command: `lockstep restore ${file}`,
+    nowMs,
+    async prepare(store) {
+      await store.setMeta('lockstep-version', readVersion());
+      return stopRestoredRuns(store, nowMs);
+    },
+  });
+  if (!restored.ok) return complain(restored.error);
+  process.stdout.write(`${restoredLines(asked, restored.value.aside, restored.value.prepared).join('\n')}\n`);
+  return 0;
 }
 
 /** Or the exit code of what is wrong with it. */

@@ -23,12 +23,13 @@ import { complain, tell } from './complain.ts';
 import { checkConfigured } from './chats.ts';
 import { helpNotes } from './help-notes.ts';
 import { localChecks } from './local-checks.ts';
-import { openSetup, type Setup } from './open.ts';
+import { openSetup, tellOfConfiguration, type Setup } from './open.ts';
 import { parseOptions } from './options.ts';
 import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 import { readVersion } from './version.ts';
 import { hasChat } from '../config/tokens.ts';
+import { untilAborted } from '../app/call/abortable.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
 /** Edits are cheap here, and in their order they tell the story. */
@@ -58,6 +59,7 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   const opened = await openSetup(values);
   if (!opened.ok) return opened.exitCode;
   if (values.data === undefined && opened.setup.rehearsal !== null) tellOfService();
+  if (values.scenario === undefined && opened.setup.rehearsal !== null) tellOfConfiguration();
   return runConsole(opened.setup, { json: values.json, name: values.as ?? osUser(), failpoints });
 }
 
@@ -166,7 +168,7 @@ async function converse(conversation: Conversation): Promise<number> {
       afterwards: afterwardsWords('own'),
     });
   } else {
-    await Promise.race([reconciled, aborted(stop)]);
+    await untilAborted(reconciled, stop);
     await runPiped(process.stdin, session, stop);
   }
   if (stop.aborted) {
@@ -204,11 +206,4 @@ function greet(setup: Setup, session: ConsoleSession, { output, json }: Greeting
   const line = greetingWords({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
   if (output !== null) output.print(wrap(`${line} ${helpHintWords()}`, outputLayout().width).join('\n'));
   else if (rehearsal !== null || !json) tell(line);
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }

@@ -6,10 +6,12 @@ import { join, resolve } from 'node:path';
 import { formatConfigProblems } from '../config/problem.ts';
 import { loadConfig, type Config } from '../config/load.ts';
 import { suggest } from '../app/line/suggest.ts';
-import { OPENING_FAULTS, putRightWords } from '../words/cli/console.ts';
+import { OPENING_FAULTS, putRightWords, simulationWords } from '../words/cli/console.ts';
 import { complain, tell, USAGE_EXIT } from './complain.ts';
 import { makeDirectory } from './directory.ts';
-import { placeFiles } from './installation.ts';
+import { commandLine, placeFiles } from './installation.ts';
+import { openAudit } from '../adapters/sqlite/audit.ts';
+import { StoreError } from '../ports/store.ts';
 
 export interface Setup {
   readonly config: Config;
@@ -96,6 +98,11 @@ async function openRehearsal({ data, scenario, fresh }: SetupOptions): Promise<O
   if (!names.includes(name)) return failed(unknownScenario(name, names));
   const home = data === undefined ? join(base.setup.dataDir, 'rehearsal') : base.setup.dataDir;
   const dir = join(home, data === undefined ? name : 'rehearsal');
+  const real = data === undefined ? [] : findRealClusters(home);
+  if (real.length > 0) {
+    const command = commandLine(`console --config ${findConfiguration() ?? 'clusters.yaml'} --data ${home}`);
+    return failed(complain(OPENING_FAULTS.realData(home, real, command)));
+  }
   // Where the directory was named, what runs or was saved there goes on.
   const made = makeDirectory(dir);
   if (!made.ok) return failed(complain(made.error));
@@ -110,6 +117,35 @@ async function openRehearsal({ data, scenario, fresh }: SetupOptions): Promise<O
   if (!loaded.ok) return failed(explain(loaded.error));
   const { dataDir } = loaded.value;
   return { ok: true, setup: { config: loaded.value, dataDir, rehearsal: { scenario: ready.scenario, dir } } };
+}
+
+/** A rehearsal would cancel the runs of these clusters, and write a simulated outage into their append-only timeline. */
+function findRealClusters(dataDir: string): readonly string[] {
+  const reader = openAudit(dataDir);
+  // Without a database there is nothing to protect, and one that cannot be read cannot be opened for writing either.
+  if (!reader.ok) return [];
+  try {
+    return reader.value.listClusters().filter((name) => name !== REHEARSAL_CLUSTER);
+  } catch (error) {
+    if (error instanceof StoreError) return [];
+    throw error;
+  } finally {
+    reader.value.close();
+  }
+}
+
+const REHEARSAL_CLUSTER = 'rehearsal';
+
+/** The path of the configuration that `lockstep start` would use; null if there is no valid one. */
+function findConfiguration(): string | null {
+  const loaded = loadConfigured({ config: undefined, data: undefined });
+  return loaded.ok ? loaded.value.clustersPath : null;
+}
+
+/** For a console that opens the rehearsal because it was given no `--config`. */
+export function tellOfConfiguration(): void {
+  const path = findConfiguration();
+  if (path !== null) tell(simulationWords(commandLine(`console --config ${path}`)));
 }
 
 type Ready =

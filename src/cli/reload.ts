@@ -6,7 +6,7 @@ import type { Config } from '../config/load.ts';
 import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import type { ClusterConfig } from '../domain/facts/cluster.ts';
 import type { Result } from '../domain/base/result.ts';
-import { isAtWork } from '../domain/run/run.ts';
+import { isAppointed, isAtWork } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import { clusterInUse, type Later, notReloadedWords, reloadedLines } from '../words/cli/service.ts';
 import { placeFiles } from './installation.ts';
@@ -65,7 +65,7 @@ async function findWork(
   { clustersPath }: Config,
 ): Promise<readonly ConfigProblem[]> {
   const run = await store.findActiveRun(name);
-  if (run === null || !isAtWork(run)) return [];
+  if (run === null || !(isAtWork(run) || isAppointed(run))) return [];
   const file = clustersPath ?? 'clusters.yaml';
   return [{ severity: 'error', file, line: null, where: `clusters.${name}`, ...clusterInUse(run) }];
 }

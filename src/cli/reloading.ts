@@ -5,7 +5,7 @@
 import type { Config } from '../config/load.ts';
 import type { ClusterConfig } from '../domain/facts/cluster.ts';
 import type { Log } from '../ports/system.ts';
-import { notReloadedWords } from '../words/cli/service.ts';
+import { notReloadedWords, scheduleCancelledWords } from '../words/cli/service.ts';
 import { reload, type Reloaded, type ReloadParts } from './reload.ts';
 import { writeReloadNote } from './reload-note.ts';
 import type { Service } from './service.ts';
@@ -47,7 +47,8 @@ export function createReloading(options: ReloadingOptions): Reloading {
         running.reconfigured();
       }
       options.onReload(taken.ok ? config : null);
-      tell(taken);
+      const cancelled = taken.ok ? await running.lockstep.reviewScheduled() : [];
+      tell({ ok: taken.ok, lines: [...taken.lines, ...cancelled.map(scheduleCancelledWords)] });
     } catch (cause) {
       log.error('the configuration could not be reloaded', {}, cause);
       tell({ ok: false, lines: [notReloadedWords(true)] });

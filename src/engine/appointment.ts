@@ -1,14 +1,13 @@
 /**
- * An approved run that begins at an appointed moment. Owns the waiting, the word an hour before, and how late is too late. Nothing of it is
+ * An approved run that begins at an appointed moment. Owns the waiting, and the review and reminder an hour before. Nothing of it is
  * kept but in the store: another process waits on.
  */
 import type { Run } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/says/run.ts';
 import { saysOf } from '../domain/timeline/older-texts.ts';
 import type { RunContext } from './context.ts';
+import { endAsStale } from './end.ts';
+import { checkStart } from './permission.ts';
 
-/** A later start would be one for which nobody is there any more. */
-const LATEST_MS = 5 * 60_000;
 const WORD_BEFORE_MS = 60 * 60_000;
 /** A host that slept, or whose clock was set, is noticed within so long. */
 const LOOK_MS = 60_000;
@@ -17,10 +16,10 @@ export function isAhead({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
 }
 
-/** Null while it may start. */
-export function missedStart({ plan }: Run, now: number): RunSays | null {
-  const at = plan.startsAt;
-  return at === undefined || now - at <= LATEST_MS ? null : { code: 'start-missed', at };
+/** Ends a scheduled run as `stale` now if it could not start at its time, while somebody is awake to plan it again. */
+export async function reviewScheduled(context: RunContext, run: Run): Promise<Run> {
+  const obstacle = await checkStart(context, run, 'all');
+  return obstacle === null ? run : endAsStale(context, run, [obstacle]);
 }
 
 /** True when its moment has come; false when it ended before, or the process drains. A store that is in trouble is asked again. */
@@ -47,10 +46,13 @@ async function untilStart(context: RunContext): Promise<number | null> {
 }
 
 /** Once; and not to those who approved it within that hour. */
-async function sayIfNews({ deps, journal }: RunContext, { id, plan, approvals }: Run): Promise<void> {
+async function sayIfNews(context: RunContext, run: Run): Promise<void> {
+  const { deps, journal } = context;
+  const { id, plan, approvals } = run;
   const at = plan.startsAt ?? 0;
   if (approvals.some((approval) => approval.at >= at - WORD_BEFORE_MS)) return;
   const entries = await deps.store.listTimeline({ run: id, kind: 'note' });
   if (entries.some((entry) => saysOf(entry).some(({ code }) => code === 'starts-soon'))) return;
+  if ((await reviewScheduled(context, run)).state !== 'approved') return;
   await journal.note([journal.entry('note', { code: 'starts-soon', run: id, at })]);
 }

@@ -5,7 +5,9 @@
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
-import { execLimitMs, type Sent, sendLook, sendStep } from './send.ts';
+import { execLimitMs, type Sent, sendCleanup, sendLook } from './send.ts';
+import { isPartlyInstalled, storeLeftClosed } from '../domain/run/left-behind.ts';
+import { KEEP_STORE_CLOSED } from '../lxd/texts/upgrade.ts';
 import type { RunContext } from './context.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
@@ -51,9 +53,12 @@ export async function tidyUpgrade(context: RunContext, run: Run): Promise<readon
   const due = steps.filter(
     ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
   );
-  const tidied = await Promise.all(due.map(async (step) => ({ step, sent: await sendUnlessDone(context, run, step) })));
-  const left = tidied.filter(({ sent }) => sent.kind !== 'done').map(({ step }) => step.member);
-  return left.length === 0 ? [] : [{ code: 'upgrade-left', members: left }];
+  const settings = isPartlyInstalled(run) ? KEEP_STORE_CLOSED : '';
+  const tidied = await Promise.all(
+    due.map(async (step) => ({ member: step.member, ...(await sendUnlessDone(context, run, step, settings)) })),
+  );
+  const left = tidied.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
+  return [...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]), ...storeLeftClosed(tidied)];
 }
 
 /** A process that died on its way to the end may have been here before. */
@@ -61,7 +66,10 @@ async function sendUnlessDone(
   context: RunContext,
   run: Run,
   step: PlanStep,
+  settings: string = '',
 ): Promise<Pick<Sent, 'kind' | 'note' | 'output'>> {
   const seen = await sendLook(context, step);
-  return seen.kind === 'done' ? { kind: 'done', note: seen.note, output: null } : sendStep(context, run, step);
+  return seen.kind === 'done'
+    ? { kind: 'done', note: seen.note, output: null }
+    : sendCleanup(context, run, step, settings);
 }

@@ -13,6 +13,12 @@ export interface RunContext {
   readonly draining: AbortSignal;
   /** Steps that are done or failed and run again all the same: `id@member`. */
   readonly again: Set<string>;
-  /** The earliest deadline of the run's markers, ms; 0 when they are not known to be there. */
-  readonly hold: { until: number };
+  readonly lease: Lease;
+}
+
+export interface Lease {
+  /** The deadline of the granted lease, in ms; 0 before the admission and after a release or loss. */
+  until: number;
+  /** The same, but kept after a release: the final commit is still retried until then. */
+  lastUntil: number;
 }

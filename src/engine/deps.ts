@@ -5,7 +5,7 @@ import type { ClusterObservation } from '../domain/facts/observation.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { ReleaseTable } from '../domain/facts/release.ts';
 import type { Run } from '../domain/run/run.ts';
-import type { CountSays } from '../domain/says/access.ts';
+import type { ApprovalScope, ApprovalStatus } from '../domain/run/admission.ts';
 import type { StepSays } from '../domain/says/step.ts';
 import type { Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
@@ -48,8 +48,8 @@ export interface RunnerDeps {
   readonly log: Log;
   readonly codeVersion: string;
   readonly failpoints: Failpoints;
-  /** Why the approvals of that run are not worth enough any more for it to start, in a sentence; null while they are. */
-  readonly whyLapsed: (run: Run) => Promise<CountSays | null>;
+  /** Judges the run's approvals by the roles of this moment. */
+  readonly checkApprovals: (run: Run, scope: ApprovalScope) => Promise<ApprovalStatus>;
   /** Called after each commit that changed what cards show. */
   readonly onChange: () => void;
   /** Says something in the threads of the run's cards at once, where nothing can be written down. Never throws. */

@@ -1,13 +1,15 @@
 /** Carries an ending out: cleans up on the members, and commits the state with why, what is left, and what can be typed next. */
-import { takesVerdict, type Run } from '../domain/run/run.ts';
+import { hasSentChange } from '../domain/run/admission.ts';
+import { nextVerdict, type Run } from '../domain/run/run.ts';
+import { VERBS } from '../lxd/verbs/index.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import type { NewTimelineEntry } from '../domain/timeline/timeline.ts';
 import { leftBy } from '../domain/run/left-behind.ts';
 import { removeOwnPatch } from './clean-up.ts';
-import { keptOut } from './hold.ts';
+import { describeLease } from './lease.ts';
 import { leaveMembers } from './leave.ts';
 import type { RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
+import type { Denied, Ending } from './ending.ts';
 import { succeed } from './succeed.ts';
 import { assertNever } from '../domain/base/assert-never.ts';
 
@@ -18,9 +20,11 @@ export async function endRun(context: RunContext, ending: Ending): Promise<Run> 
     case 'paused':
       return pauseRun(context, ending.why);
     case 'end-missed':
-      return pauseRun(context, ending.why, [context.journal.entry('verify-failed', ending.why)]);
+      return pauseRun(context, ending.why, { entries: [context.journal.entry('verify-failed', ending.why)] });
+    case 'denied':
+      return stopDenied(context, ending.run, ending.denied);
     case 'aborted':
-      return abortRun(context, ending.run, 'running', await leftOf(context, ending.run));
+      return abortRun(context, ending.run, 'running', await removeOwnPatch(context, ending.run));
     case 'failed':
       return closeRun(context, ending.run, {
         from: 'running',
@@ -39,13 +43,13 @@ export async function endRun(context: RunContext, ending: Ending): Promise<Run> 
 export async function pauseRun(
   context: RunContext,
   why: readonly RunSays[],
-  entries: readonly NewTimelineEntry[] = [],
+  { entries = [], next }: { readonly entries?: readonly NewTimelineEntry[]; readonly next?: readonly RunSays[] } = {},
 ): Promise<Run> {
   const { journal, id } = context;
   const run = await context.journal.read();
-  const left = await leftOf(context, run);
-  const next = nextOf(run);
-  const explanation = [...why, ...left, ...keptOut(context), next];
+  const patches = await removeOwnPatch(context, run);
+  const left = [...patches, ...leftBy(run, { isEnding: false })];
+  const explanation = [...why, ...left, ...(await describeLease(context)), ...(next ?? [nextVerdict(run)])];
   await context.deps.failpoints.hit('before-end');
   const moved = await journal.move({
     from: ['running'],
@@ -55,21 +59,52 @@ export async function pauseRun(
   });
   // An abort may have been asked for on the way here. A run at rest has nobody else to honour it.
   const isAborted = moved.hasMoved && moved.run.abortRequestedBy !== null;
-  return isAborted ? abortRun(context, moved.run, 'paused', [...why, ...left]) : moved.run;
+  return isAborted ? abortRun(context, moved.run, 'paused', [...why, ...patches]) : moved.run;
 }
 
-/** `done` is offered only where there is something that a person could have seen to be done. */
-function nextOf(run: Run): RunSays {
-  return { code: 'decide', run: run.id, canBeDone: takesVerdict(run, { verdict: 'done', step: null, member: null }) };
+/** For a `running` run that may not continue. */
+export function stopDenied(context: RunContext, run: Run, denied: Denied): Promise<Run> {
+  if (isHopeless(run, denied)) return endAsStale(context, run, denied.why);
+  return pauseRun(context, denied.why, { next: nextAfterDenial(run, denied, null) });
 }
 
-async function leftOf(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  return [...(await removeOwnPatch(context, run)), ...leftBy(run)];
+/** Only a new plan helps, and the run has no change that a person would have to decide about. */
+export function isHopeless(run: Run, { remedy }: Denied): boolean {
+  return remedy === 'new-plan' && !hasSentChange(VERBS, run);
+}
+
+/** `retry`: the request to carry out once the run is approved. */
+export function nextAfterDenial(
+  run: Run,
+  { remedy }: Denied,
+  retry: RunSays<'approve-again'>['retry'],
+): readonly RunSays[] {
+  if (remedy === 'retry') return [nextVerdict(run)];
+  if (remedy === 'new-plan') return [{ code: 'abort-and-plan', run: run.id, cluster: run.cluster }];
+  const isLeaseLost = remedy === 'new-approval';
+  return [{ code: 'needs-approval' }, { code: 'approve-again', run: run.id, isLeaseLost, retry }];
+}
+
+/** Ends a run that has changed nothing and was not admitted. */
+export async function endAsStale(context: RunContext, run: Run, why: readonly RunSays[]): Promise<Run> {
+  const { journal } = context;
+  const hasStarted = run.startedAt !== null;
+  // If the store is an earlier copy, the markers may belong to the original, which is still working.
+  const isCopy = why.some(({ code }) => code === 'earlier-copy' || code === 'unknown-traces');
+  const explanation: readonly RunSays[] = [
+    ...why,
+    ...(hasStarted && !isCopy ? await leaveMembers(context, run) : []),
+    { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
+    { code: 'draft-again', cluster: run.cluster, strategy: run.strategy },
+  ];
+  const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
+  return (await journal.move({ from: [run.state], to: 'stale', explanation, entries })).run;
 }
 
 function abortRun(context: RunContext, run: Run, from: Closing['from'], known: readonly RunSays[]): Promise<Run> {
   const aborted: RunSays = { code: 'aborted', by: run.abortRequestedBy, when: 'under-way' };
-  return closeRun(context, run, { from, to: 'aborted', why: [aborted, ...known], next: 'look' });
+  const why = [aborted, ...known, ...leftBy(run, { isEnding: true })];
+  return closeRun(context, run, { from, to: 'aborted', why, next: 'look' });
 }
 
 interface Closing {

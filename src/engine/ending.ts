@@ -1,19 +1,33 @@
 /** Where the work on a run has led, as a value. Nothing is sent or stored here: `end.ts` does that. */
 import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
-import { changesMember, verbOf } from '../domain/plan/verb.ts';
+import { verbOf } from '../domain/plan/verb.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import { stepTitle } from '../words/plans/stages.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 import type { Unmet } from '../domain/verify/index.ts';
 import type { Baseline } from '../domain/plan/baseline.ts';
 import type { Seen } from './look-again.ts';
+import { hasSentChange } from '../domain/run/admission.ts';
+import type { Lost, Refused } from './markers.ts';
+
+/** The run may not be, or stay, `running`. */
+export interface Denied {
+  readonly kind: 'denied';
+  readonly why: readonly RunSays[];
+  /**
+   * What could get the run admitted: another `retry` later, an `approval` in place of one that no longer counts, a `new-approval` for a
+   * new lease, or nothing but a `new-plan`.
+   */
+  readonly remedy: 'retry' | 'approval' | 'new-approval' | 'new-plan';
+}
 
 export type Ending =
   /** It is not running any more, or the process drains. */
   | { readonly kind: 'as-it-is'; readonly run: Run }
   | { readonly kind: 'aborted'; readonly run: Run }
   | { readonly kind: 'paused' | 'end-missed'; readonly why: readonly RunSays[] }
+  | { readonly kind: 'denied'; readonly run: Run; readonly denied: Denied }
   | { readonly kind: 'failed'; readonly run: Run; readonly why: readonly RunSays[] }
   | Verified;
 
@@ -30,16 +44,20 @@ export interface Verified {
  * session, is a pause too: the approval goes on counting.
  */
 export function stoppedAt(run: Run, steps: readonly RunStep[], causes: readonly RunSays[] = []): Ending {
-  const all = stepsOf(run);
   const tried = new Set(steps.map(({ key }) => key));
-  const failing = all
+  const failing = stepsOf(run)
     .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
     .map(({ record }) => record);
-  const hasChanged = all.some((step) => changesMember(VERBS, step) && step.record.attempts > 0);
   const why = [...failing.map((record) => whyOf(run, record)), ...causes];
   const mayClear = steps.some((step) => verbOf(VERBS, step)?.mayClear);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
-  return mayClear || isUnknown || hasChanged ? { kind: 'paused', why } : { kind: 'failed', run, why };
+  return mayClear || isUnknown || hasSentChange(VERBS, run) ? { kind: 'paused', why } : { kind: 'failed', run, why };
+}
+
+export function withoutLease(run: Run, { kind, reasons: why }: Lost | Refused): Ending {
+  if (kind === 'refused') return { kind: 'paused', why };
+  const remedy = hasSentChange(VERBS, run) ? 'new-approval' : 'new-plan';
+  return { kind: 'denied', run, denied: { kind: 'denied', why, remedy } };
 }
 
 function whyOf({ plan }: Run, { id, member, state, note }: StepRecord): RunSays {

@@ -4,11 +4,10 @@
  */
 import type { MemberName } from '../domain/base/ids.ts';
 import type { Sighting } from '../domain/run/sighting.ts';
-import { statesBefore } from '../domain/run/run-machine.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
-import type { Undone } from '../ports/store.ts';
+import type { StateChange, Undone } from '../ports/store.ts';
 import { runWords } from '../words/runs/run.ts';
 import type { RunnerDeps } from './deps.ts';
 
@@ -34,10 +33,9 @@ interface EntryDetails {
 }
 
 interface Move {
-  readonly to: RunState;
-  readonly from?: readonly RunState[];
+  readonly to: Exclude<RunState, 'running'>;
+  readonly from: readonly RunState[];
   readonly explanation?: readonly RunSays[] | null;
-  readonly countResume?: boolean;
   /** Why the run's incident is mitigated by it. */
   readonly mitigates?: string | null;
   /** The run that this one undid, marked with it. */
@@ -58,6 +56,8 @@ export interface Journal {
   /** The run as the store has it now. Others write to it, too: steps that go side by side, and a person who asks to abort. */
   read(): Promise<Run>;
   move(move: Move): Promise<Moved>;
+  /** For the admission check alone. From `running` it counts as a recovery after a crash. */
+  enterRunning(move: { readonly from: RunState; readonly entries: readonly NewTimelineEntry[] }): Promise<Moved>;
   /** Entries that belong to no change of the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
   /** Milestones that have no card yet get one, and the outbox is woken. Safe to repeat. */
@@ -75,6 +75,12 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
       if (isMilestone(entry)) await addCards(deps, run, entry);
     }
     deps.onChange();
+  }
+
+  async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<Moved> {
+    const changed = await store.changeState({ ...change, run: run.id, at: clock.nowMs() });
+    await publish();
+    return { hasMoved: changed.ok, run: changed.ok ? changed.value : changed.error };
   }
 
   return {
@@ -99,24 +105,17 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
       if (now === null) throw new Error(`run ${run.id} is not in the store`);
       return now;
     },
-    async move({
-      to,
-      from = statesBefore(to),
-      explanation = null,
-      countResume = false,
-      mitigates = null,
-      undoes = null,
-      entries,
-    }) {
-      const change = { run: run.id, from, to, at: clock.nowMs(), explanation, entries, countResume };
-      const changed = await store.changeState({
-        ...change,
+    move: ({ to, from, explanation = null, mitigates = null, undoes = null, entries }) =>
+      commit({
+        from,
+        to,
+        explanation,
+        entries,
         ...(mitigates === null ? {} : { mitigates }),
         ...(undoes === null ? {} : { undoes }),
-      });
-      await publish();
-      return { hasMoved: changed.ok, run: changed.ok ? changed.value : changed.error };
-    },
+      }),
+    enterRunning: ({ from, entries }) =>
+      commit({ from: [from], to: 'running', explanation: null, entries, countResume: from === 'running' }),
     async note(entries) {
       await store.appendTimeline(entries, clock.nowMs());
       await publish();

@@ -2,10 +2,10 @@
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import type { RunContext } from './context.ts';
-import { giveBack } from './hold.ts';
+import { releaseLease } from './lease.ts';
 import { tidyUpgrade } from './clean-up.ts';
 
 /** What could not be taken away. */
 export async function leaveMembers(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  return [...(await tidyUpgrade(context, run)), ...(await giveBack(context, run))];
+  return [...(await tidyUpgrade(context, run)), ...(await releaseLease(context, run))];
 }

@@ -12,6 +12,7 @@ import type { HolderTraces, TakenOver, TraceCode } from '../domain/plan/take-ove
 import {
   DROP_MARKER,
   dropMarkerText,
+  type GuardedStep,
   guardText,
   LONGEST_MARKER_S,
   READ_TRACES,
@@ -24,7 +25,7 @@ import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
 import type { Clock, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 
-interface Claim {
+export interface Renewal {
   readonly cluster: ClusterConfig;
   /** Without those that are given up. */
   readonly members: readonly MemberName[];
@@ -33,6 +34,9 @@ interface Claim {
   readonly by: string;
   /** How long what comes next may take at most, in ms. */
   readonly needMs: number;
+}
+
+interface Claim extends Renewal {
   /** Whether that run of this installation is known to have ended, so that what it left gives way. */
   readonly isOver: (run: string) => Promise<RunId | null>;
   /** Other installations' runs that a person decided to take over from. */
@@ -41,28 +45,33 @@ interface Claim {
   readonly plan?: Pick<Plan, 'strategy' | 'healingS'>;
 }
 
-interface Held {
+export interface Held {
   readonly kind: 'held';
   /** The earliest deadline, ms on Lockstep's clock. */
   readonly until: number;
-  /** Where there was none of this run: at its begin everywhere, later nowhere unless somebody took it away. */
-  readonly placed: readonly MemberName[];
   /** Markers that were taken over from somebody whose deadline had passed, or who was outranked. */
   readonly takenOver: readonly MemberName[];
   /** Members that did not answer. */
   readonly silent: readonly MemberName[];
 }
 
-interface Refused {
+export interface Refused {
   readonly kind: 'refused';
   /** The other installation, its run and its deadline, or what else keeps the marker out. */
   readonly reasons: readonly RunSays[];
 }
 
+export interface Lost {
+  readonly kind: 'lost';
+  readonly reasons: readonly RunSays[];
+}
+
 export interface Markers {
   take(claim: Claim): Promise<Held | Refused>;
+  /** Extends the run's own unexpired markers and never places one. `refused`: a marker could not be written, but none is known to be lost. */
+  renew(renewal: Renewal): Promise<Held | Refused | Lost>;
   /** What goes before the text of a step that changes that member: nothing of it runs unless the member is still the run's. */
-  guard(member: MemberName, run: RunId, kind: string): string;
+  guard(member: MemberName, run: RunId, step: GuardedStep): string;
   /** What members that are held tell of it; one that does not answer tells nothing. */
   traces(cluster: ClusterConfig): Promise<readonly HolderTraces[]>;
   /** Removes the backups of those runs; the members on which that is not known to have happened. */
@@ -86,7 +95,12 @@ const PAUSE_MS = 1_000;
 type Answer =
   | { readonly kind: 'held'; readonly member: MemberName; readonly until: number; readonly how: string }
   | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunSays; readonly ended: RunId | null }
-  | { readonly kind: 'silent'; readonly member: MemberName };
+  | { readonly kind: 'silent' | 'gone'; readonly member: MemberName };
+
+interface Mode {
+  readonly replaces: RunId | null;
+  readonly renewOnly: boolean;
+}
 
 export function createMarkers(parts: MarkersParts): Markers {
   const { transport, clock, timers, installation } = parts;
@@ -104,18 +118,23 @@ export function createMarkers(parts: MarkersParts): Markers {
     }
   }
 
-  async function takeOn(claim: Claim, member: Member, replaces: RunId | null): Promise<Answer> {
+  async function takeOn(claim: Claim, member: Member, { replaces, renewOnly }: Mode): Promise<Answer> {
     const lifeS = Math.min(LONGEST_MARKER_S, Math.max(LEAST_LIFE_S, Math.ceil((2 * claim.needMs) / 1000)));
     const { run, by, outranks = [], plan } = claim;
     const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
-    const text = takeMarkerText({ installation, run, by, lifeS, replaces, outranks, ...planned });
+    const text = takeMarkerText({ installation, run, by, lifeS, replaces, renewOnly, outranks, ...planned });
     const said = await send(claim.cluster, member, TAKE_MARKER, text);
     const { name } = member;
     if (said?.kind !== 'said') return { kind: 'silent', member: name };
     const { values } = said;
     const leftMs = (Number(values['until']) - Number(values['now'])) * 1000;
     const until = clock.nowMs() + leftMs;
-    if (said.status === 'done') return { kind: 'held', member: name, until, how: values['how'] ?? '' };
+    if (said.status === 'done') {
+      return Number.isFinite(until)
+        ? { kind: 'held', member: name, until, how: values['how'] ?? '' }
+        : { kind: 'silent', member: name };
+    }
+    if (said.status === 'refused' && values['reason'] === 'marker-gone') return { kind: 'gone', member: name };
     if (said.status === 'foreign' && values['reason'] === 'held') {
       const isOurs = values['installation'] === installation;
       const ended = isOurs && replaces === null ? await claim.isOver(values['run'] ?? '') : null;
@@ -128,8 +147,9 @@ export function createMarkers(parts: MarkersParts): Markers {
   }
 
   async function takeOrReplace(claim: Claim, member: Member): Promise<Answer> {
-    const answer = await takeOn(claim, member, null);
-    return answer.kind === 'other' && answer.ended !== null ? takeOn(claim, member, answer.ended) : answer;
+    const answer = await takeOn(claim, member, { replaces: null, renewOnly: false });
+    if (answer.kind !== 'other' || answer.ended === null) return answer;
+    return takeOn(claim, member, { replaces: answer.ended, renewOnly: false });
   }
 
   /** Those on which it is not known to have succeeded. */
@@ -153,19 +173,20 @@ export function createMarkers(parts: MarkersParts): Markers {
     prune: (cluster, members, runs) => sendToAll(cluster, members, PRUNE_BACKUPS, pruneBackupsText(runs)),
     async take(claim) {
       const answers = await Promise.all(chosen(claim.cluster, claim.members).map((one) => takeOrReplace(claim, one)));
-      const others = answers.filter((one) => one.kind === 'other');
-      if (others.length > 0) return { kind: 'refused', reasons: others.map(({ reason }) => reason) };
-      const held = answers.filter((one) => one.kind === 'held');
-      const silent = answers.filter((one) => one.kind === 'silent').map(({ member }) => member);
-      return {
-        kind: 'held',
-        until: Math.min(...held.map(({ until }) => until), Number.MAX_SAFE_INTEGER),
-        placed: held.filter(({ how }) => how !== 'renewed').map(({ member }) => member),
-        takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
-        silent,
-      };
+      return combine(answers);
     },
-    guard: (_member, run, kind) => guardText({ installation, run }, kind),
+    async renew(renewal) {
+      const claim = { ...renewal, isOver: () => Promise.resolve(null) };
+      const members = chosen(claim.cluster, claim.members);
+      const answers = await Promise.all(members.map((one) => takeOn(claim, one, { replaces: null, renewOnly: true })));
+      const gone = answers.filter(({ kind }) => kind === 'gone').map(({ member }) => member);
+      const foreign = answers.flatMap((one) =>
+        one.kind === 'other' && one.reason.code !== 'not-marked' ? [one.reason] : [],
+      );
+      const reasons = gone.length === 0 ? foreign : [...foreign, { code: 'marker-gone', members: gone } as const];
+      return reasons.length > 0 ? { kind: 'lost', reasons } : combine(answers);
+    },
+    guard: (_member, run, step) => guardText({ installation, run }, step),
     async traces(cluster) {
       const told = await Promise.all(
         cluster.members.map(async (member) => {
@@ -178,6 +199,18 @@ export function createMarkers(parts: MarkersParts): Markers {
       return told.flat();
     },
     drop: (cluster, members, run) => sendToAll(cluster, members, DROP_MARKER, dropMarkerText({ installation, run })),
+  };
+}
+
+function combine(answers: readonly Answer[]): Held | Refused {
+  const others = answers.filter((one) => one.kind === 'other');
+  if (others.length > 0) return { kind: 'refused', reasons: others.map(({ reason }) => reason) };
+  const held = answers.filter((one) => one.kind === 'held');
+  return {
+    kind: 'held',
+    until: Math.min(...held.map(({ until }) => until), Number.MAX_SAFE_INTEGER),
+    takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
+    silent: answers.filter(({ kind }) => kind !== 'held').map(({ member }) => member),
   };
 }
 

@@ -1,12 +1,18 @@
 /**
  * A person's verdict on a paused run. `done`: they looked, and the step counts as done. `retry`: it is sent again. Without an open
- * step `retry` goes on, and once every step is done `done` accepts the end as it is. Commits the verdict before the run goes on.
+ * step `retry` goes on, and once every step is done `done` accepts the end as it is. The verdict is recorded only if the run is admitted.
  */
 import { stepsMeant, vouchedFor, weighs } from '../domain/run/persons-word.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import { takesVerdict, type Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
+import { canonicalJson } from '../domain/base/canonical.ts';
+import { pauseReasons } from '../domain/run/admission.ts';
+import type { NewTimelineEntry } from '../domain/timeline/timeline.ts';
+import { admit } from './admission.ts';
+import { endAsStale, isHopeless, nextAfterDenial } from './end.ts';
+import type { Denied } from './ending.ts';
 import type { RunContext } from './context.ts';
 import { leftBy } from '../domain/run/left-behind.ts';
 import { foundIn } from './found.ts';
@@ -22,10 +28,16 @@ export async function applyVerdict(context: RunContext, request: ResumeRequest):
   if (request.onlyLight === true && weighs(VERBS, run, request)) return run;
   const open = chosenSteps(run, request);
   if (open.length === 0 && request.verdict === 'done') return acceptEnd(context, run, request);
-  // First what the person said: a process that ends right after goes on from it, and sends nothing that they called done.
-  if (request.verdict === 'done') for (const step of open) await takeAsDone(context, step, request.by);
-  const resumed = await enter(context, run, request, open);
-  if (resumed.state !== 'running') return resumed;
+  const admission = await admit(context, run, {
+    entry: () => resumedEntry(context, request, open),
+    // Before the run continues: after a crash in between, nothing that was marked as done is sent.
+    async onPassed() {
+      if (request.verdict === 'done') for (const step of open) await takeAsDone(context, step, request.by);
+    },
+  });
+  if (admission.kind === 'denied') return refuseResume(context, run, request, admission);
+  const resumed = admission.run;
+  if (admission.kind === 'interrupted') return resumed;
   if (request.verdict === 'retry') for (const step of open) context.again.add(step.key);
   // A pause removed our own file: if LXD had not taken it, waiting for its effect would be in vain.
   if (request.verdict === 'retry') await preparePatchAgain(context, resumed);
@@ -37,19 +49,38 @@ function chosenSteps(run: Run, request: ResumeRequest): readonly RunStep[] {
   return stepsOf(run).filter(({ record }) => meant.includes(record));
 }
 
-async function enter(
+function resumedEntry(
   { journal, id }: RunContext,
-  run: Run,
   { verdict, by }: ResumeRequest,
   open: readonly PlanStep[],
-): Promise<Run> {
+): NewTimelineEntry {
   const steps = open.map(({ id: step, member }) => ({ id: step, member }));
+  return journal.entry('run-resumed', { code: 'resumed', run: id, by, verdict, steps }, { actor: by });
+}
+
+/** The run stays paused. Its card leads with the refusal and keeps the reason for the pause. */
+async function refuseResume(context: RunContext, run: Run, request: ResumeRequest, denied: Denied): Promise<Run> {
+  if (isHopeless(run, denied)) return endAsStale(context, run, denied.why);
+  const { journal } = context;
+  const { verdict, by, step, member } = request;
+  const refusal: readonly RunSays[] = [
+    { code: 'not-resumed', why: denied.why },
+    ...nextAfterDenial(run, denied, verdict === 'retry' ? { by, step, member } : null),
+  ];
+  const repeated = new Set(denied.why.map(topicOf));
+  const reasons = pauseReasons(run).filter((says) => !repeated.has(topicOf(says)));
   const moved = await journal.move({
     from: ['paused'],
-    to: 'running',
-    entries: [journal.entry('run-resumed', { code: 'resumed', run: id, by, verdict, steps }, { actor: by })],
+    to: 'paused',
+    explanation: [...refusal.slice(0, -1), ...reasons, ...refusal.slice(-1)],
+    entries: [journal.entry('run-paused', [{ code: 'about', run: run.id }, ...refusal])],
   });
-  return moved.hasMoved ? moved.run : run;
+  return moved.run;
+}
+
+/** A card says only once that the lease is gone. */
+function topicOf(says: RunSays): string {
+  return says.code === 'lease-expired' || says.code === 'lease-lost' ? 'lease' : canonicalJson(says);
 }
 
 async function takeAsDone({ deps, journal, id }: RunContext, step: PlanStep, by: string): Promise<void> {
@@ -82,7 +113,7 @@ async function acceptEnd(context: RunContext, run: Run, { by }: ResumeRequest): 
     { code: 'end-accepted', by },
     foundIn(diagnosis.findings),
     ...vouchedFor(VERBS, run),
-    ...leftBy(run),
+    ...leftBy(run, { isEnding: true }),
     ...left,
   ];
   const moved = await journal.move({

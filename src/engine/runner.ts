@@ -6,10 +6,11 @@ import type { RunId } from '../domain/base/ids.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { storeBackWords, storeStuckWords } from '../words/runs/store.ts';
-import { awaitStart, isAhead } from './appointment.ts';
+import { awaitStart, isAhead, reviewScheduled } from './appointment.ts';
 import { begin } from './begin.ts';
 import type { RunContext } from './context.ts';
 import type { ResumeRequest, RunnerDeps } from './deps.ts';
+import { revokeLease } from './lease.ts';
 import { leaveMembers } from './leave.ts';
 import { settleWithoutWorker } from './lost-worker.ts';
 import { patientStore } from './patient-store.ts';
@@ -34,6 +35,8 @@ export interface Runner {
    * store may be an earlier copy of itself: then nothing goes on by itself.
    */
   reconcile(doubt?: RunSays | null): Promise<readonly Run[]>;
+  /** After a reload: judges each scheduled run by the new configuration. Returns those that can no longer start, and are `stale` now. */
+  reviewScheduled(): Promise<readonly Run[]>;
   /** Takes the markers of a run away that ended while nobody worked on it. */
   release(run: RunId): Promise<Run>;
   /** The run once nobody works on it here; null when it doesn't exist. */
@@ -91,8 +94,8 @@ export function createRunner(deps: RunnerDeps): Runner {
     const run = await requireRun(deps, id);
     const cluster = deps.findCluster(run.cluster);
     if (cluster === undefined) return leaveUnconfigured(deps, run);
-    const hold = { until: 0 };
-    const patient = { ...deps, store: patientStoreOf(deps, id, { draining: draining.signal, hold }) };
+    const lease = { until: 0, lastUntil: 0 };
+    const patient = { ...deps, store: patientStoreOf(deps, id, { draining: draining.signal, lease }) };
     return {
       deps: patient,
       cluster,
@@ -100,7 +103,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       journal: createJournal(patient, run),
       draining: draining.signal,
       again: new Set(),
-      hold,
+      lease,
     };
   }
 
@@ -129,6 +132,11 @@ export function createRunner(deps: RunnerDeps): Runner {
       .catch((cause: unknown) => {
         if (!draining.signal.aborted) deps.log.error('a run did not start at its time', { run: id }, cause);
       });
+  }
+
+  async function reviewOne(run: Run): Promise<Run> {
+    const context = await contextOf(run.id);
+    return 'state' in context ? context : reviewScheduled(context, run);
   }
 
   async function releaseOne(id: RunId): Promise<Run> {
@@ -169,10 +177,24 @@ export function createRunner(deps: RunnerDeps): Runner {
       return applying;
     },
     async reconcile(doubt = null) {
+      if (doubt !== null) {
+        const started = await deps.store.listRuns({ states: ['running', 'paused'] });
+        for (const { id } of started) await revokeLease(deps.store, id);
+      }
       const found = await deps.store.listRuns({ states: ['approved', 'running'] });
       return Promise.all(found.map((run) => occupy(run.id, () => takeUp(run, { doubt }))));
     },
-    release: (id) => occupy(id, () => releaseOne(id)),
+    async reviewScheduled() {
+      const approved = await deps.store.listRuns({ states: ['approved'] });
+      const reviewed = await Promise.all(approved.filter((run) => isAhead(run, deps.clock.nowMs())).map(reviewOne));
+      return reviewed.filter(({ state }) => state === 'stale');
+    },
+    release(id) {
+      // A resume may still be in its admission check.
+      const busy = active.get(id);
+      const release = (): Promise<Run> => occupy(id, () => releaseOne(id));
+      return busy === undefined ? release() : busy.then(release, release);
+    },
     async settled(run) {
       await active.get(run)?.catch(() => undefined);
       return deps.store.findRun(run);
@@ -191,14 +213,14 @@ export function createRunner(deps: RunnerDeps): Runner {
 function patientStoreOf(
   { store, clock, timers, tell }: RunnerDeps,
   id: RunId,
-  { draining, hold }: Pick<RunContext, 'draining' | 'hold'>,
+  { draining, lease }: Pick<RunContext, 'draining' | 'lease'>,
 ): RunnerDeps['store'] {
   const begun = clock.nowMs();
   return patientStore(store, {
     clock,
     timers,
     draining,
-    until: () => Math.max(hold.until, begun + LEAST_PATIENCE_MS),
+    until: () => Math.max(lease.lastUntil, begun + LEAST_PATIENCE_MS),
     onTrouble: ({ problem }, since) => tell(id, storeStuckWords(id, since, problem)),
     onOver: (since) => tell(id, storeBackWords(id, secondsSince(clock, since))),
   });

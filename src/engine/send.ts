@@ -27,18 +27,31 @@ export interface Sent {
   readonly output: string | null;
 }
 
-/** Sends the text that was approved: there is no way to send another. */
-export async function sendStep(context: RunContext, run: Run, step: PlanStep): Promise<Sent> {
+/** Sends the text that was approved: there is no way to send another. The caller has recorded the intent under the run's lease. */
+export function sendStep(context: RunContext, run: Run, step: PlanStep): Promise<Sent> {
+  return sendAfter(guardOf(context, step, { isCleanup: false }), context, run, step);
+}
+
+/** Sends a step that only undoes the run's own preparations, outside the order of the plan. `settings` are shell lines for its text. */
+export function sendCleanup(context: RunContext, run: Run, step: PlanStep, settings: string = ''): Promise<Sent> {
+  return sendAfter(`${guardOf(context, step, { isCleanup: true })}${settings}`, context, run, step);
+}
+
+async function sendAfter(prefix: string, context: RunContext, run: Run, step: PlanStep): Promise<Sent> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
   if (text === undefined) throw new Error(`run ${run.id} has no text of ${step.id}@${step.member}`);
-  const request = { text: `${guardOf(context, step)}${text}`, timeoutMs: execLimitMs(context, step) };
-  const outcome = await exec(context, step, request);
+  const timeoutMs = execLimitMs(context, step);
+  const outcome = await exec(context, step, {
+    text: `${prefix}${text}`,
+    timeoutMs,
+    startWithinMs: timeoutMs - step.timeoutMs,
+  });
   return readOutcome(context, step, outcome);
 }
 
-function guardOf({ deps, id }: RunContext, step: PlanStep): string {
-  const { member, effect, call } = step;
-  return effect === 'read' || verbOf(VERBS, step)?.goesWhereHeld ? '' : deps.markers.guard(member, id, call.kind);
+function guardOf({ deps, id }: RunContext, step: PlanStep, { isCleanup }: { readonly isCleanup: boolean }): string {
+  if (step.effect === 'read' || verbOf(VERBS, step)?.goesWhereHeld) return '';
+  return deps.markers.guard(step.member, id, { kind: step.call.kind, isCleanup });
 }
 
 export async function sendLook(context: RunContext, step: PlanStep): Promise<LookVerdict> {

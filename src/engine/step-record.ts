@@ -5,14 +5,14 @@ import { sightingOf } from '../domain/run/sighting.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import type { Sent } from './send.ts';
 import type { RunContext } from './context.ts';
-import { hasOutlived } from './hold.ts';
+import { hasLease } from './lease.ts';
 import type { Step } from '../domain/run/steps.ts';
 
-/** Null when an abort was asked for, or the markers' time is over: then nothing begins. */
+/** Null when an abort was asked for, or the run has no lease: then nothing begins. */
 export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {
   const { deps, journal } = context;
   await deps.failpoints.hit('before-intent', step);
-  if (hasOutlived(context)) return null;
+  if (!hasLease(context)) return null;
   const at = deps.clock.nowMs();
   const entries = [
     journal.entry('step-started', { code: 'step-sent', id: step.id, member: step.member }, { member: step.member }),

@@ -26,10 +26,13 @@ export async function succeed(context: RunContext, { run, baseline, seen }: Veri
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
-  const kept = leftBy(run).filter(({ code }) => code === 'refreshes-held');
+  const kept = leftBy(run, { isEnding: true }).filter(
+    ({ code }) => code === 'refreshes-held' || code === 'store-closed',
+  );
+  const holdsRefreshes = kept.some(({ code }) => code === 'refreshes-held');
   const vouched = vouchedFor(VERBS, run);
   const state = vouched.length === 0 ? 'succeeded' : 'accepted';
-  const says = [...verifiedEnd(context, run, kept.length > 0), ...besides({ ...run.plan, baseline }, seen), ...kept];
+  const says = [...verifiedEnd(context, run, holdsRefreshes), ...besides({ ...run.plan, baseline }, seen), ...kept];
   // A member that was given up is sent nothing; the next run on all members removes what is due. Nor does an older backup go for one
   // that nobody saw.
   if (run.plan.givenUp === undefined && state === 'succeeded') await pruneBackups(context);

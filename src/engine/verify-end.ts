@@ -6,11 +6,11 @@ import type { Run } from '../domain/run/run.ts';
 import { beginHistory, foldHistory, judgeEnd, verifyLimitMs, type VerifyHistory } from '../domain/verify/index.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import type { RunContext } from './context.ts';
-import { hasOutlived, hold, VERIFY_NEED_MS, findLost } from './hold.ts';
+import { extendLease, hasLease, renewLease, VERIFY_NEED_MS } from './lease.ts';
 import { lookAgain, type Seen } from './look-again.ts';
 import { findStart } from './start-record.ts';
 import { stepsToDo, runSteps } from './step.ts';
-import { type Ending, stoppedAt, endMissed } from './ending.ts';
+import { type Ending, stoppedAt, endMissed, withoutLease } from './ending.ts';
 
 /** Between two looks while members come up. */
 const PROBE_EVERY_MS = 2_000;
@@ -37,17 +37,17 @@ export async function verifyEnd(context: RunContext, run: Run): Promise<Ending> 
     const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
     if (met && due.length === 0) {
       // What happened while the members were not this run's is not its success.
-      const lost = await findLost(context, now);
-      if (lost.length > 0) return { kind: 'paused', why: lost };
+      const failure = await renewLease(context, now);
+      if (failure !== null) return withoutLease(now, failure);
       return { kind: 'verified', run: now, baseline: start.baseline, seen };
     }
     if (met) {
-      const { refused } = await hold(context, run, VERIFY_NEED_MS);
-      if (refused.length > 0) return { kind: 'paused', why: refused };
+      const failure = await extendLease(context, run, VERIFY_NEED_MS);
+      if (failure !== null) return withoutLease(now, failure);
       // Verified so far; what is put back now is asked for by the next look.
       if (await runSteps(context, now, due)) continue;
       const after = await context.journal.read();
-      if (draining.aborted || after.abortRequestedBy !== null || hasOutlived(context)) continue;
+      if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return stoppedAt(after, due);
     }
     if (unmet.some(({ lasting }) => lasting) || isOver(context, history, begun, seen)) return endMissed(unmet);

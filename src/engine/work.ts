@@ -4,11 +4,12 @@
  */
 import type { PlanStage } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
+import { recordOf, type RunStep } from '../domain/run/steps.ts';
 import { stageTitle } from '../words/plans/stages.ts';
 import type { RunContext } from './context.ts';
-import { hasOutlived, hold, needOf, VERIFY_NEED_MS } from './hold.ts';
+import { extendLease, hasLease, needOf, renewLease, VERIFY_NEED_MS } from './lease.ts';
 import { stepsToDo, runSteps } from './step.ts';
-import { type Ending, stoppedAt } from './ending.ts';
+import { type Ending, stoppedAt, withoutLease } from './ending.ts';
 import { endRun } from './end.ts';
 import { verifyEnd } from './verify-end.ts';
 import { reviewPatch } from './patch-again.ts';
@@ -27,8 +28,8 @@ async function walkStages(context: RunContext): Promise<Ending> {
     if (run.abortRequestedBy !== null) return { kind: 'aborted', run };
     const ahead = stepsToDo(context, run).filter((step) => step.stage.after === undefined);
     const stage = ahead[0]?.stage;
-    const { refused } = await hold(context, run, stage === undefined ? VERIFY_NEED_MS : needOf(context, stage));
-    if (refused.length > 0) return { kind: 'paused', why: refused };
+    const failure = await extendLease(context, run, stage === undefined ? VERIFY_NEED_MS : needOf(context, stage));
+    if (failure !== null) return withoutLease(run, failure);
     if (stage === undefined) return verifyEnd(context, run);
     const open = ahead.filter((step) => step.stage === stage);
     const isDone = await runSteps(context, run, open);
@@ -38,12 +39,22 @@ async function walkStages(context: RunContext): Promise<Ending> {
       continue;
     }
     const now = await context.journal.read();
-    if (now.abortRequestedBy !== null || hasOutlived(context)) continue;
+    if (now.abortRequestedBy !== null || !hasLease(context)) continue;
+    const lost = await findLostLease(context, now, open);
+    if (lost !== null) return lost;
     const patch = await reviewPatch(context, now, stage);
     if (patch === 'again') continue;
     if (patch === 'unproven' && (await prepareWaitAgain(context, now, stage))) continue;
     return stoppedAt(now, open, patch === 'spent' ? [{ code: 'patch-spent', run: now.id, cluster: now.cluster }] : []);
   }
+}
+
+/** A member's guard refuses a step when the marker there is not the run's. The pause should then ask for what resuming will need. */
+async function findLostLease(context: RunContext, run: Run, steps: readonly RunStep[]): Promise<Ending | null> {
+  const notes = steps.map((step) => recordOf(run, step).note);
+  if (!notes.some((note) => note?.code === 'answer' && note.values['reason'] === 'taken-over')) return null;
+  const failure = await renewLease(context, run);
+  return failure?.kind === 'lost' ? withoutLease(run, failure) : null;
 }
 
 async function milestone(context: RunContext, run: Run, stage: PlanStage): Promise<void> {

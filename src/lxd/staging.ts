@@ -6,7 +6,7 @@ import { UPGRADE_FOLDER } from './script/staged.ts';
 import { buildText, wholeNumber, type Body } from './texts/build.ts';
 import { FETCH_SNAP } from './texts/fetch-snap.ts';
 import { SNAP_STATE, snapState } from './texts/snapd.ts';
-import { FOLLOWS, TIDY_UP, UPGRADE } from './texts/upgrade.ts';
+import { FOLLOWS, KEEP_STORE_CLOSED, TIDY_UP, UPGRADE } from './texts/upgrade.ts';
 
 /** Result kinds of the texts. */
 export const STAGE = 'stage';
@@ -174,12 +174,15 @@ finish_done at=$at bytes=$bytes of=\${of:-0}
   });
 }
 
-/** Takes all of it away, but not from under a run; what one prepared that is gone is put back. */
+/**
+ * Removes the staged files unless a run uses them, and undoes the preparations of a run that did not clean up. It is unknown how far that
+ * run got, so the store is left to its timer.
+ */
 export function unstageText(): string {
   return text(UNSTAGE, UNSTAGE_S, {
     uses: ['state', 'ready', 'sql'],
     body: `wanted=
-${PLACES}${SNAP_STATE}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$folder" ] || already
+${KEEP_STORE_CLOSED}${PLACES}${SNAP_STATE}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$folder" ] || already
 [ ! -L "$folder" ] || foreign reason=link
 {
   flock -w 5 9 || waiting reason=staging

@@ -50,7 +50,7 @@ export interface ChatPort {
   /** `nonce` makes a repeated post of the same card one message, where the platform can. */
   post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery>;
   edit(address: Address, externalId: string, rendered: Rendered): Promise<Delivery>;
-  /** The groups of that person as the platform has them now; null when it can't say. Absent where there are none. Never rejects. */
+  /** The groups of that person as the platform has them now; null when it can't say. Absent where they cannot be looked up. Never rejects. */
   groupsOf?(id: string): Promise<readonly string[] | null>;
   /** Where a browser shows that message; null when it can't be found out. Absent where messages have no address. */
   linkTo?(address: Address, externalId: string): Promise<string | null>;

@@ -198,6 +198,8 @@ export interface Store {
     readonly entries: readonly NewTimelineEntry[];
     /** Consumed in the same commit when the run is decided; while approvals are missing, the next person presses the same button. */
     readonly tokenHash: string | null;
+    /** Stored in the same commit, and only if the decision is recorded. */
+    readonly meta?: { readonly key: string; readonly value: string };
   }): Promise<Decided>;
   /** Every pending run whose time is over becomes `expired`, each with an entry of that kind. Returns them. */
   expireRuns(now: number): Promise<readonly Run[]>;

@@ -7,11 +7,13 @@ import type { Member, SshSettings } from '../domain/facts/cluster.ts';
 export interface ExecRequest {
   /** POSIX `sh` text out of the step catalogue. Runs whole or not at all, through `sudo -n` where the cluster says so; finds its standard input empty. */
   readonly text: string;
-  /** Upper bound in ms for the whole exec, connecting included. Past it the outcome is `timed-out`. */
+  /** Upper bound in ms for the whole exec, queueing and connecting included. Past it the outcome is `timed-out`. */
   readonly timeoutMs: number;
+  /** The text is not sent later than this after the request, so that its own time limit on the member ends within `timeoutMs`. */
+  readonly startWithinMs?: number;
   /** Cap in bytes for standard output and for standard error each; what is beyond is dropped and `truncated` says so. Default 1 MiB. */
   readonly maxOutputBytes?: number;
-  /** Of those that wait for a member, the ones without this go first: a look never holds up a step. */
+  /** Of those that wait for a member, the ones without this go first: a look never holds up a step. It must only read: it may be interrupted and run again. */
   readonly yields?: boolean;
 }
 
@@ -42,7 +44,8 @@ export type ExecOutcome =
       readonly text: string;
     }
   | { readonly kind: 'auth-failed'; readonly text: string }
-  | { readonly kind: 'unreachable'; readonly reason: string };
+  /** `isBusy`: its time ran out behind other commands, which says nothing about the member. */
+  | { readonly kind: 'unreachable'; readonly reason: string; readonly isBusy?: true };
 
 export type HostKeyRefusal = 'unknown' | 'changed' | 'revoked' | 'known-hosts-unreadable';
 

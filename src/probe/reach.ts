@@ -25,7 +25,7 @@ export function reachOf(outcome: ExecOutcome): Reach | null {
     case 'auth-failed':
       return { kind: 'auth-failed', text: clipText(outcome.text) };
     case 'unreachable':
-      return { kind: 'unreachable', text: clipText(outcome.reason) };
+      return { kind: outcome.isBusy === true ? 'busy' : 'unreachable', text: clipText(outcome.reason) };
     default:
       return assertNever(outcome);
   }

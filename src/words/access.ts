@@ -57,6 +57,8 @@ function whyLapsed({ why, cluster }: LapsedSays): string {
       return `is no approver of cluster ${cluster} any more`;
     case 'not-for-glass':
       return `is not named for break-glass approvals of cluster ${cluster} any more`;
+    case 'unconfirmed':
+      return 'could not be confirmed as an approver, because the chat platform did not answer';
     default:
       return assertNever(why);
   }

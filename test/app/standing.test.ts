@@ -1,8 +1,8 @@
 /** Approvals whose givers are no approvers any more: at the next decision, on the card, and by what the platform says now. */
 import { afterEach, expect, test } from 'vitest';
-import { whyLapsed } from '../../src/app/call/givers.ts';
+import { checkApprovals, giverMeta } from '../../src/app/call/givers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aCluster, type ClusterOptions } from '../support/cluster.ts';
+import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
 
@@ -22,6 +22,10 @@ async function draft(...approvers: readonly string[]): Promise<void> {
 /** As after a restart with another configuration. */
 function configure(approvers: readonly string[], changes: ClusterOptions = {}): void {
   Object.assign(world.deps, { clusters: [clusterOf(approvers, changes)] });
+}
+
+async function whyLapsed(deps, approved, scope = 'start') {
+  return (await checkApprovals({ ...deps, clock: world.deps.clock }, approved, scope)).shortfall;
 }
 
 async function run(): Promise<Run> {
@@ -72,4 +76,33 @@ test('at the start the platform is asked what groups the giver is in now', async
     lapsed: [{ by: 'console:bob (OS user root)', why: 'no-approver', cluster: 'prod' }],
   });
   expect(await asWith(null)).toMatchObject({ counting: 1, required: 2 });
+});
+
+test('a refused second approval does not change whose approval is on record', async () => {
+  const people = [['console:bob', 'console:bob2']];
+  await draft();
+  configure(['console:bob', 'console:bob2', 'console:erin'], { people });
+  await world.type('bob', 'approve');
+  await world.type('bob2', 'approve');
+  configure(['console:bob2', 'console:erin'], { people });
+  await world.type('erin', 'approve');
+  expect((await run()).state).toBe('awaiting-approval');
+});
+
+test('an old approval by group membership starts no run while the chat platform cannot confirm it', async () => {
+  await draft();
+  const { id } = await run();
+  const record = { by: 'discord:7', describedAs: 'Ben', at: world.clock.now, decision: 'approve', reason: null };
+  const meta = giverMeta(await run(), record.by, aPerson('discord:7', ['discord:role:42']));
+  await world.store.decide({ run: id, record, required: 1, entries: [], tokenHash: null, meta });
+  const deps = {
+    store: world.store,
+    clusters: [aCluster({ roles: { approvers: ['discord:role:42'] } })],
+    chats: new Map([['discord', { groupsOf: async () => null }]]),
+  };
+  expect(await whyLapsed(deps, await run())).toBeNull();
+  world.clock.now += 86_400_000;
+  expect(await whyLapsed(deps, await run())).toMatchObject({ lapsed: [{ why: 'unconfirmed' }] });
+  // A chat outage neither cancels a scheduled run early nor strands one that is under way.
+  expect(await whyLapsed(deps, await run(), 'all')).toBeNull();
 });

@@ -1,7 +1,6 @@
 /** `upgrade`: which revision is meant, laid ready on every member with one card, then a plan; and what was staged goes again. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { tidyStaged } from '../../src/app/run/staged.ts';
-import { upgrade } from '../../src/app/upgrade/upgrade.ts';
+import { keepStaged, tidyStaged, whileStaging } from '../../src/app/run/staged.ts';
 import type { RunId } from '../../src/domain/base/ids.ts';
 import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
 import type { ChannelHead, Staging } from '../../src/domain/facts/staging.ts';
@@ -151,25 +150,14 @@ test('members that were given different files for one revision are not upgraded'
   expect(refusal.reasons[0]?.text).toContain('m3 was given another file');
 });
 
-test('asked for twice, the second joins what is under way', async () => {
-  const again: Promise<unknown>[] = [];
-  const [cluster] = world.deps.clusters;
-  const told: string[] = [];
+test('asked for twice, the second is refused with a code', async () => {
+  const told = [];
   world.beforeProbe = async () => {
     world.beforeProbe = () => Promise.resolve();
-    const person = { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: 'root' } as const;
-    const call = {
-      deps: world.deps,
-      person,
-      address: { platform: 'console', channel: 'console', user: null, thread: null },
-      detached: new AbortController().signal,
-      tell: async ({ message }: { readonly message: { readonly summary: string } }) => void told.push(message.summary),
-    };
-    again.push(upgrade(call as never, cluster!, { to: null, at: null, reason: null }));
-    await Promise.all(again);
+    told.push(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0].code);
   };
   await world.type('alice', 'upgrade prod');
-  expect(told).toEqual(['An upgrade of prod is being prepared already; its card shows how far it is.']);
+  expect(told).toEqual(['run-active']);
   expect(staged.length).toBe(3);
 });
 
@@ -180,4 +168,26 @@ test('nothing is staged for a cluster that could not be upgraded anyway, nor by 
   expect(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('member-unreachable');
   expect(only(await world.type('eve', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('not-allowed');
   expect(staged).toEqual([]);
+});
+
+test('staging waits for a clean-up that is under way, and is not cleaned up itself', async () => {
+  const order = [];
+  const unstage = async () => {
+    await new Promise((resolve) => setImmediate(resolve));
+    order.push('unstaged');
+    return [];
+  };
+  const deps = { ...world.deps, stager: { unstage } };
+  await keepStaged(world.store, 'prod', 0);
+  await Promise.all([
+    tidyStaged(deps),
+    whileStaging(deps, 'prod', async () => {
+      await tidyStaged(deps);
+      order.push('staged');
+    }),
+  ]);
+  expect(order).toEqual(['unstaged', 'staged']);
+  // The staged files are still on record, so they are removed when no plan needs them.
+  await tidyStaged(deps);
+  expect(order).toEqual(['unstaged', 'staged', 'unstaged']);
 });

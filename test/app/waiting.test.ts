@@ -40,3 +40,10 @@ test('the reminder calls those who may approve, and nobody once that is decided'
   await world.type('bob', 'reject');
   expect((await present.render(subject))?.calls).toEqual([]);
 });
+
+test('a plan that expires during a command gets the same notice in its thread', async () => {
+  world.clock.now += 16 * MINUTE;
+  await world.type('alice', 'runs');
+  const { sequence } = (await world.store.listTimeline({ kind: 'expired' }))[0];
+  expect(await world.store.listCards({ kind: 'timeline-entry', sequence })).toHaveLength(1);
+});

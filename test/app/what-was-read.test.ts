@@ -19,7 +19,9 @@ async function replaced(): Promise<{ readonly first: RunId; readonly second: Run
 
 test.each(['approve', 'reject'])('a bare "%s" shows both plans and asks for the id', async (command) => {
   const { first, second } = await replaced();
-  const refusal = only(await world.type('bob', command), 'refusal');
+  const lines = await world.type('bob', command);
+  const refusal = only(lines, 'refusal');
+  for (const { text } of refusal.reasons) expect(JSON.stringify(lines.map(({ message }) => message))).toContain(text);
   expect(refusal.reasons.map(({ text }) => text.split(' ')[0])).toEqual([second, second, first, first]);
   expect(refusal.next).toBe(`${command} ${second}`);
   expect(world.started).toEqual([]);

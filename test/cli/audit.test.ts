@@ -294,3 +294,11 @@ describe('lockstep audit verify', () => {
     120_000,
   );
 });
+
+test('damage outside the timeline fails the audit too', async () => {
+  const database = openDatabase(file('lockstep.db'));
+  const page = database.prepare("SELECT rootpage FROM sqlite_schema WHERE name = 'step'").pluck().get();
+  database.close();
+  writeFileSync(file('lockstep.db'), readFileSync(file('lockstep.db')).fill(0, (page - 1) * 4096, page * 4096));
+  expect((await verify()).code).toBe(1);
+});

@@ -52,6 +52,12 @@ describe('a cluster that is gone', () => {
     expect(clusters).toHaveLength(2);
   });
 
+  test('is refused while it has a scheduled run', async () => {
+    const run = aRun({ cluster: 'test', state: 'approved' });
+    await store.draftRun(aDraft({ ...run, plan: { ...run.plan, startsAt: run.createdAt + 86_400_000 } }));
+    expect(await take(without)).toMatchObject({ ok: false });
+  });
+
   test('is taken out while a plan only waits', async () => {
     await draft('awaiting-approval');
     expect(await take(without)).toMatchObject({ ok: true });

@@ -67,10 +67,10 @@ describe('the run machine', () => {
 
   test.each([
     ['drafted', ['awaiting-approval']],
-    ['awaiting-approval', ['approved', 'aborted', 'rejected', 'expired']],
+    ['awaiting-approval', ['approved', 'aborted', 'rejected', 'expired', 'stale']],
     ['approved', ['running', 'aborted', 'expired', 'stale']],
-    ['running', ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted']],
-    ['paused', ['running', 'accepted', 'aborted']],
+    ['running', ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted', 'stale']],
+    ['paused', ['running', 'paused', 'accepted', 'aborted', 'stale']],
     ['succeeded', ['rolled-back']],
     ['accepted', ['rolled-back']],
     ['aborted', ['rolled-back']],

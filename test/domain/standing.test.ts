@@ -1,7 +1,7 @@
 /** What approvals are worth after the configuration, or the groups of their givers, have changed. */
 import { describe, expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../src/domain/run/run.ts';
-import { standingOf, whyNotApproved, type Given } from '../../src/domain/policy/standing.ts';
+import { approvalStatusOf, standingOf, type Given } from '../../src/domain/policy/standing.ts';
 import { countWords } from '../../src/words/access.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 
@@ -17,7 +17,7 @@ type Options = Parameters<typeof aCluster>[0];
 
 function told(options: Options, ...approvals: readonly Given[]): string | null {
   const cluster = aCluster({ roles: { approvers: APPROVERS }, ...options });
-  const lapsed = whyNotApproved(cluster, standingOf(cluster, RUN, approvals));
+  const lapsed = approvalStatusOf(cluster, standingOf(cluster, RUN, approvals)).shortfall;
   return lapsed && countWords(lapsed);
 }
 
@@ -59,4 +59,9 @@ describe.each<readonly [string, Options, readonly Given[], string]>([
 
 test('more approvals than were asked for then may be needed now', () => {
   expect(told({ approvals: { required: 2 } }, given('slack:UBEN'))).toBe('Only 1 of 2 approvals count now.');
+});
+
+test('an approval that no longer counts does not block the same person’s approval from another account', () => {
+  const options = { approvals: { required: 2 }, people: [['slack:UOLD', 'discord:7']] };
+  expect(told(options, given('slack:UOLD'), given('slack:UBEN'), given('discord:7'))).toBeNull();
 });

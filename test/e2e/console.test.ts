@@ -6,6 +6,9 @@ import { only, dataOf } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
+import { readFileSync } from 'node:fs';
+import { openStore } from '../../src/adapters/sqlite/open-store.ts';
+import { aDraft, T0 } from '../contract/store-fixtures.ts';
 
 const linux = process.platform === 'linux';
 
@@ -175,4 +178,18 @@ describe('the command line', () => {
   test('--version is the one of package.json', async () => {
     expect((await run(['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
+});
+
+test('a rehearsal does not open the database of a real cluster', async () => {
+  const directory = makeTemporaryDirectory();
+  const store = openStore({ dataDir: directory.path, command: 'test', clock: { nowMs: () => T0 } }).value;
+  await store.draftRun(aDraft());
+  await store.close();
+  const before = readFileSync(join(directory.path, 'lockstep.db'));
+  for (const more of [[], ['--scenario', 'upgrade-due']]) {
+    const ended = await run(['console', '--data', directory.path, ...more], 'status');
+    expect([ended.code, ended.stderr]).toEqual([2, expect.stringContaining('--config clusters.yaml --data')]);
+  }
+  expect(readFileSync(join(directory.path, 'lockstep.db')).equals(before)).toBe(true);
+  directory.remove();
 });

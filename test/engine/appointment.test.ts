@@ -6,6 +6,7 @@ import { aRig, type Rig } from '../support/engine.ts';
 import { NOW } from '../support/observation.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';
+import { headOf } from '../../src/words/cards/run.ts';
 
 const HOUR = 3_600_000;
 const STARTS = NOW + 30 * HOUR;
@@ -89,4 +90,29 @@ test('called off before it, it never starts', async () => {
   await rig.store.changeState(change);
   await new Promise((resolve) => setTimeout(resolve, 20));
   expect((await rig.run()).startedAt).toBeNull();
+});
+
+describe('if its approval no longer counts', () => {
+  const lapsed = async () => ({ shortfall: { lapsed: [], counting: 0, required: 1 }, isBreakGlass: false });
+
+  test('a reload ends it at once, and its card gives that reason', async () => {
+    const rig = await appointed();
+    expect(await rig.runner.reviewScheduled()).toEqual([]);
+    const [run] = await rig.restart({ checkApprovals: lapsed }).reviewScheduled();
+    expect([run.state, headOf(run)]).toEqual(['stale', 'not started, its approval no longer counts']);
+  });
+
+  test('it ends an hour before its time, instead of the reminder', async () => {
+    const rig = await appointed();
+    await rig.restart({ checkApprovals: lapsed }).start(RUN);
+    expect(await ended(rig)).toMatchObject({ state: 'stale', endedAt: STARTS - HOUR });
+    expect(await wordsBefore(rig)).toEqual([]);
+  });
+});
+
+test('a reload with a change window that excludes its time ends it at once', async () => {
+  const rig = await appointed();
+  const changeWindow = { days: ['mon'], from: '00:00', to: '23:00', timezone: 'UTC' } as const;
+  const [run] = await rig.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) }).reviewScheduled();
+  expect([run.state, run.explanation[0].code]).toEqual(['stale', 'outside-window']);
 });

@@ -75,10 +75,9 @@ describe('it is stale, and says what changed, when', () => {
 test('a run whose approvals are worth nothing any more does not start, and takes no member', async () => {
   const rig = await aRig();
   const runner = rig.restart({
-    whyLapsed: async () => ({
-      lapsed: [{ by: 'Bob', why: 'no-approver', cluster: 'prod' }],
-      counting: 0,
-      required: 1,
+    checkApprovals: async () => ({
+      shortfall: { lapsed: [{ by: 'Bob', why: 'no-approver', cluster: 'prod' }], counting: 0, required: 1 },
+      isBreakGlass: false,
     }),
   });
   const run = await runner.start(RUN);

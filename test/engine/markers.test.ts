@@ -56,39 +56,20 @@ describe('the markers of a run', () => {
     expect(heldBy(rig)).toEqual([]);
   });
 
-  test('stay on a pause until their deadline, which the card names; then another may take them, and a resume is refused', async () => {
-    const rig = await aRig({ prepare: (world) => world.mishap('back-up', 'm2', { kind: 'timed-out', effect: false }) });
-    rig.world.blindLook = 'unknown';
+  test('stay on a pause until their deadline, which the card names; if another takes them, a resume is refused', async () => {
+    const rig = await aRig();
+    rig.world.mishap('write-patch', 'm1', { kind: 'exit', code: 5 });
     const paused = await rig.runner.start(RUN);
-    expect(paused.state).toBe('paused');
-    expect(whyOf(paused)).toMatch(/kept out until 20\d\d-\d\d-\d\d \d\d:\d\d:\d\dZ/);
+    expect(paused.explanation).toContainEqual({ code: 'others-kept-out', until: rig.markers.held.get('m1').until });
     expect(heldBy(rig)).toHaveLength(3);
     for (const name of ['m1', 'm2', 'm3']) holdElsewhere(rig, name, HOUR_MS);
     const sent = rig.world.sent.length;
-    const request = { run: RUN, verdict: 'done', step: null, member: null, by: 'alice' } as const;
-    await rig.restart().resume(request);
-    await new Promise((resolve) => setImmediate(resolve));
-    const run = await rig.run();
+    const run = await rig.restart().resume({ run: RUN, verdict: 'done', step: null, member: null, by: 'alice' });
     expect(run.state).toBe('paused');
+    expect(run.steps).toEqual(paused.steps);
     expect(whyOf(run)).toContain(`m1 is held by ${THEIRS}`);
-    expect(rig.world.sent.slice(sent).filter((text) => !text.startsWith('remove-patch'))).toEqual([]);
+    expect(rig.world.sent.slice(sent)).toEqual([]);
     expect(heldBy(rig)).toEqual([`m1 ${THEIRS}`, `m2 ${THEIRS}`, `m3 ${THEIRS}`]);
-  });
-
-  test('that ran out during a pause are taken again by a resume, when nobody else came', async () => {
-    const rig = await aRig();
-    rig.world.mishap('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
-    expect((await rig.runner.start(RUN)).state).toBe('paused');
-    rig.time.advance(24 * HOUR_MS);
-    const during: number[] = [];
-    rig.world.onExec = () => {
-      const now = rig.time.clock.nowMs();
-      during.push([...rig.markers.held.values()].filter(({ until }) => until > now).length);
-    };
-    await rig.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
-    expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
-    expect(new Set(during)).toEqual(new Set([3]));
-    expect(heldBy(rig)).toEqual([]);
   });
 
   test('are given back by an abort of a run that is under way', async () => {
@@ -148,14 +129,14 @@ describe('the markers of a run', () => {
 
   test('taken over while Lockstep was down pause the run instead of sharing the cluster', async () => {
     const rig = await aRig();
-    await rig.startAndDieAt('after-intent');
+    await rig.startAndDieAt('after-intent', 4);
     for (const name of ['m1', 'm2', 'm3']) holdElsewhere(rig, name, HOUR_MS);
     const sent = rig.world.sent.length;
     await rig.restart().reconcile();
     const run = await rig.run();
     expect(run.state).toBe('paused');
     expect(whyOf(run)).toContain(THEIRS);
-    expect(rig.world.sent.slice(sent)).toEqual([]);
+    expect(rig.world.sent.slice(sent).filter((text) => !text.includes('remove-patch'))).toEqual([]);
   });
 });
 
@@ -215,24 +196,17 @@ describe('a process that stood still until its markers had run out', () => {
     });
   }
 
-  test('begins no step among those of whoever has the members by now, and says who that is', async () => {
-    const rig = await aRig();
-    await standStill(rig, 'before-intent', true);
-    const run = await rig.runner.start(RUN);
-    expect(run.state).toBe('paused');
-    expect(whyOf(run)).toContain(`m1 is held by ${THEIRS}`);
-    expect(rig.world.sent).toEqual([]);
-    expect(heldBy(rig)).toEqual([`m1 ${THEIRS}`, `m2 ${THEIRS}`, `m3 ${THEIRS}`]);
-  });
-
-  test('takes them again where nobody else wants them, and goes on', async () => {
-    const rig = await aRig();
-    await standStill(rig, 'before-intent', false);
-    const run = await rig.runner.start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
-    expect(run.steps.every(({ attempts }) => attempts === 1)).toBe(true);
-    expect(heldBy(rig)).toEqual([]);
-  });
+  test.each([true, false])(
+    'sends no step and does not take them again (another installation came: %s)',
+    async (theirs) => {
+      const rig = await aRig();
+      await standStill(rig, 'before-intent', theirs);
+      const run = await rig.runner.start(RUN);
+      expect([run.state, run.explanation[0].code]).toEqual(['stale', 'lease-expired']);
+      expect(rig.world.sent).toEqual([]);
+      expect(heldBy(rig)).toEqual(theirs ? [`m1 ${THEIRS}`, `m2 ${THEIRS}`, `m3 ${THEIRS}`] : []);
+    },
+  );
 
   test('does not send again what was lost, although a look says that it did not happen', async () => {
     const rig = await aRig();

@@ -70,3 +70,16 @@ test('a worker that ends by a fault of Lockstep leaves a paused run, and no runn
   expect([run.state, whyOf(run)]).toEqual(['paused', expect.stringContaining('Lockstep stopped working on it')]);
   expect(rig.stranded).toEqual([]);
 });
+
+test('the final commit of a long run is retried although its lease is released by then', async () => {
+  const rig = await aRig();
+  rig.failpoints.arm('before-verify', () => rig.time.advance(400_000));
+  let refusals = 1;
+  const changeState = async (change) => {
+    if (change.to === 'succeeded' && refusals-- > 0)
+      throw new StoreError({ code: 'data-busy', text: 'Held.', next: 'Wait.' });
+    return rig.store.changeState(change);
+  };
+  const run = await rig.restart({ store: { ...rig.store, changeState }, failpoints: rig.failpoints }).start(RUN);
+  expect([run.state, refusals]).toEqual(['succeeded', -1]);
+});

@@ -15,10 +15,10 @@ async function killed(): Promise<Rig> {
   return rig;
 }
 
-async function expectPaused(rig: Rig, run: Run | undefined, why: RegExp): Promise<void> {
-  expect([run?.state, whyOf(run)]).toEqual(['paused', expect.stringMatching(why)]);
+async function expectStale(rig: Rig, run: Run | undefined, why: RegExp): Promise<void> {
+  expect([run?.state, whyOf(run)]).toEqual(['stale', expect.stringMatching(why)]);
   expect(whyOf(run)).toContain('Done: "Back up the database directory". Not begun: "Write the guarded patch"');
-  expect(whyOf(run)).toContain(`/lxd resume ${RUN} retry`);
+  expect(whyOf(run)).toContain('/lxd recover prod');
   expect(rig.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual([]);
 }
 
@@ -28,30 +28,34 @@ test('killed a moment ago, also on a volume that moved to another host: it goes 
   expect((await rig.restart().reconcile())[0]?.state).toBe('succeeded');
 });
 
-describe('it waits for a person', () => {
+test('outside of the change window it waits for a person, who may then finish it', async () => {
+  const rig = await killed();
+  const runner = rig.restart({ findCluster: () => ({ ...aCluster(), changeWindow: CLOSED }) });
+  const [run] = await runner.reconcile();
+  expect([run.state, run.explanation[0].code]).toEqual(['paused', 'outside-window']);
+  expect(whyOf(run)).toContain('Done: "Back up the database directory". Not begun: "Write the guarded patch"');
+  expect(rig.world.sent).not.toContain('write-patch@m1');
+  await runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:alice' });
+  expect((await runner.settled(RUN)).state).toBe('succeeded');
+});
+
+describe('a run that has changed nothing ends as stale', () => {
   test('three days later', async () => {
     const rig = await killed();
     rig.time.advance(3 * 86_400_000);
-    await expectPaused(rig, (await rig.restart().reconcile())[0], /^Lockstep was down for too long: .* until .*Z/);
-  });
-
-  test('outside of the change window', async () => {
-    const rig = await killed();
-    const cluster = { ...aCluster(), changeWindow: CLOSED };
-    const [run] = await rig.restart({ findCluster: () => cluster }).reconcile();
-    await expectPaused(rig, run, /^Cluster prod may only be changed/);
+    await expectStale(rig, (await rig.restart().reconcile())[0], /^The run's lease on the members expired at .*Z/);
   });
 
   test('when the head beside the database says that this is an earlier copy', async () => {
     const rig = await killed();
     const [run] = await rig.restart().reconcile({ code: 'earlier-copy', problem: 'Its head differs.' });
-    await expectPaused(rig, run, /^This data directory may be an earlier copy\. Its head differs\./);
+    await expectStale(rig, run, /^This data directory may be an earlier copy\. Its head differs\./);
   });
 
   test('when the markers are gone: the run ended after the copy was made', async () => {
     const rig = await killed();
     rig.markers.held.clear();
-    await expectPaused(rig, (await rig.restart().reconcile())[0], /^The marker of this run was gone from m1, m2, m3/);
+    await expectStale(rig, (await rig.restart().reconcile())[0], /^The marker of this run was gone from m1, m2, m3/);
     // Who has the cluster since is not kept out by a run that only waits.
     expect(rig.markers.held.size).toBe(0);
   });
@@ -63,6 +67,6 @@ describe('it waits for a person', () => {
     if (patch?.call.kind !== 'write-patch') throw new Error('no patch');
     rig.world.member('m1').wrote = { ...patch.call, at: rig.time.clock.nowMs() };
     const [run] = await rig.restart().reconcile();
-    await expectPaused(rig, run, /^m1 has the traces of 2-write-patch, .* it is an earlier copy/);
+    await expectStale(rig, run, /^m1 has the traces of 2-write-patch, .* it is an earlier copy/);
   });
 });

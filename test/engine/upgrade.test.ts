@@ -1,4 +1,4 @@
-/** An upgrade as a run: killed, refused and given up, it leaves no store closed, and who decides knows both ways. */
+/** An upgrade as a run: killed, refused and given up, it opens the store only when that is safe, and who decides knows both ways. */
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
 import { aRig, type Rig } from '../support/engine.ts';
@@ -60,7 +60,7 @@ describe('a member that refuses', () => {
     expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
   });
 
-  test('after it is a pause that names both ways; given up, the stores are open again', async () => {
+  test('after it is a pause that names both ways; given up, the stores stay closed', async () => {
     const rig = await anUpgrade();
     rig.world.mishap('install-staged', 'm3', { kind: 'exit', code: 5 });
     const run = await rig.runner.start(RUN);
@@ -71,7 +71,7 @@ describe('a member that refuses', () => {
     const at = rig.time.clock.nowMs();
     await rig.store.changeState({ run: RUN, from: ['paused'], to: 'aborted', at, explanation: null, entries: [] });
     await rig.runner.release(RUN);
-    expect(closedOn(rig)).toEqual([]);
+    expect(rig.world.keptClosed).toEqual(['m1', 'm2', 'm3']);
   });
 });
 
@@ -82,8 +82,26 @@ test('an abort under way leaves every store open', async () => {
     await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
   };
   expect((await rig.runner.start(RUN)).state).toBe('aborted');
-  expect([installs(rig), closedOn(rig)]).toEqual([[], []]);
+  expect([installs(rig), closedOn(rig), rig.world.keptClosed]).toEqual([[], [], []]);
 });
+
+test.each([
+  { outcome: 'succeeds', mishaps: [] },
+  { outcome: 'fails', mishaps: [{ kind: 'exit', code: 5 }] },
+])(
+  'an abort while the first installation $outcome keeps every store closed, and offers no retry',
+  async ({ mishaps }) => {
+    const rig = await anUpgrade();
+    rig.world.mishap('install-staged', 'm1', ...mishaps);
+    rig.world.onExec = async (sent) => {
+      if (sent !== 'install-staged@m1') return;
+      await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
+    };
+    const run = await rig.runner.start(RUN);
+    expect([run.state, rig.world.keptClosed]).toEqual(['aborted', ['m1', 'm2', 'm3']]);
+    expect(whyOf(run)).not.toMatch(/retry|abort this run/i);
+  },
+);
 
 test('killed before it tidies up, the next process does that without waiting for the limit of the step', async () => {
   const rig = await anUpgrade();

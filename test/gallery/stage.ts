@@ -102,7 +102,7 @@ export function createStage(options: StageOptions): Stage {
     log: SILENT,
     codeVersion: '0.1.0',
     failpoints: createFailpoints(),
-    whyLapsed: async () => null,
+    checkApprovals: async () => ({ shortfall: null, isBreakGlass: false }),
     onChange: () => undefined,
     tell: () => undefined,
     onStranded: () => undefined,

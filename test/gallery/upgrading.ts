@@ -1,6 +1,6 @@
 /** Pictures of an upgrade: the snap on its way to every member, the plan, the run's card in each of its states. */
 import { runMessage } from '../../src/chat/views/run.ts';
-import { brokenOffMessage, joinedMessage } from '../../src/chat/views/staging.ts';
+import { brokenOffMessage } from '../../src/chat/views/staging.ts';
 import { requireMemberName } from '../../src/domain/base/ids.ts';
 import type { Run, RunState } from '../../src/domain/run/run.ts';
 import { observationOf, three } from '../support/observation.ts';
@@ -43,10 +43,6 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
       hasData('plan'),
     ),
     pictureOf({ id: 'upgrade-detail', group: GROUP, title: 'The plan in full', views: ['planDetailMessage'] }, whole),
-    pictureOfMessage(
-      { id: 'upgrade-joined', group: GROUP, title: 'Asked for twice', views: ['joinedMessage'], place: 'private' },
-      joinedMessage('prod'),
-    ),
     pictureOfMessage(
       { id: 'upgrade-broken-off', group: GROUP, title: 'Broken off', views: ['brokenOffMessage'], place: 'channel' },
       brokenOffMessage('prod'),

@@ -182,7 +182,7 @@ describe('taking over from an installation that is gone', () => {
   const PLANNED = { strategy: 'stop-patch-start', healingS: 300 } as const;
   const PATCH = `${COMMON}/lxd/database/patch.global.sql`;
   const guarded = (root: MemberRoot, { installation, run }: MarkerClaim) =>
-    root.run(`${guardText({ installation, run }, 'start')}echo changed >"$R/changed"\n`);
+    root.run(`${guardText({ installation, run }, { kind: 'start', isCleanup: false })}echo changed >"$R/changed"\n`);
 
   function traces(root: MemberRoot): StepResult {
     const ran = root.run(readTracesText());

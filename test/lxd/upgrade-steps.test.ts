@@ -5,6 +5,7 @@ import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/upgrade.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';
@@ -70,11 +71,19 @@ const INSTALL: StepCall = { kind: 'install-staged', revision: '33000', waitS: 20
 const VERIFY: StepCall = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
 const TIDY: StepCall = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
 
+/** What the database answers when asked how many rows are behind the others; null for a query that fails. */
+function setRowsBehind(root: MemberRoot, rows: number | null): void {
+  const answer = rows === null ? 'exit 28' : `echo '{"metadata":{"Results":[{"rows":[[${rows}]]}]}}'`;
+  const ready = 'cat "$LOCKSTEP_ROOT/answers/curl.ready.code" 2>/dev/null || printf 200';
+  root.standIn('curl', `#!/bin/sh\ncase "$*" in *'FROM nodes'*) ${answer} ;; *) ${ready} ;; esac\n`);
+}
+
 function staged(): MemberRoot {
   const root = members.serving();
   root.standIn('snap', SNAP);
   root.standIn('systemctl', SYSTEMCTL);
   root.standIn('systemd-run', SYSTEMD_RUN);
+  setRowsBehind(root, 0);
   root.put('rev', '30131\n');
   root.put('end', '33000\n');
   root.put('change', 'none\n');
@@ -231,22 +240,61 @@ describe('tidying up', () => {
   test('leaves a member that serves beside a higher one to its timer: LXD would refresh itself at once', () => {
     const root = staged();
     runStep(root, PREPARE);
-    root.standIn(
-      'curl',
-      `#!/bin/sh\ncase "$*" in *'FROM nodes'*) echo '{"metadata":{"Results":[{"rows":[[2]]}]}}' ;; *) printf 200 ;; esac\n`,
-    );
+    setRowsBehind(root, 2);
     expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
     expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
     root.put(`${UPGRADE}/lxd_33000.snap`, NEW);
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
   });
 
-  test('opens the store also while a change hangs on an LXD that waits', () => {
+  test('does not wait for a change that hangs on an LXD that waits, and leaves the store to its timer', () => {
     const root = staged();
     runStep(root, PREPARE);
     root.put('change', '900\n');
     root.answer('curl.ready.code', '503');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { left: 'cohort' } });
-    expect(root.has('store')).toBe(false);
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { left: 'cohort', store: 'closed' } });
+    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
+  });
+
+  test('keeps the store closed if the rows cannot be read, and starts a timer that was lost', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.remove('timer');
+    setRowsBehind(root, null);
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { store: 'closed' } });
+    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
+  });
+
+  test('keeps the store closed when told to, although the rows are still equal', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    expect(root.run(KEEP_STORE_CLOSED + compileStep({ call: TIDY, timeoutMs: 60_000 })).code).toBe(0);
+    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
+  });
+});
+
+describe('a query that fails is not read as "no"', () => {
+  test('a timer that cannot be started does not open a closed store', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.standIn('systemd-run', '#!/bin/sh\nexit 1\n');
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'store' } });
+    expect(root.read('store')).toBe('offline\n');
+  });
+
+  test('whose closed store it is', () => {
+    const root = staged();
+    root.put('store', 'offline\n');
+    root.standIn('systemctl', '#!/bin/sh\nexit 1\n');
+    expect(runStep(root, PREPARE)).toMatchObject({ status: 'failed', values: { reason: 'systemctl' } });
+  });
+
+  test('open sessions and running instances', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    root.standIn('grep', '#!/bin/sh\nexit 124\n');
+    expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'processes' } });
+    expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'processes' } });
+    expect(called(root, 'snap install')).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 /** An engine over a fake cluster, a fake clock and a store in memory, with a run that is drafted and approved as the app does it. */
+import { checkApprovals } from '../../src/app/call/givers.ts';
 import { diagnose } from '../../src/domain/diagnose/index.ts';
 import type { BackupPolicy } from '../../src/domain/facts/cluster.ts';
 import type { RunId } from '../../src/domain/base/ids.ts';
@@ -102,7 +103,7 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
     log: SILENT,
     codeVersion: '0.1.0',
     failpoints,
-    whyLapsed: async () => null,
+    checkApprovals: (run, scope) => checkApprovals({ store, clusters: [cluster], clock: time.clock }, run, scope),
     onChange: () => undefined,
     tell: (_run, words) => void told.push(words),
     onStranded: (run) => void stranded.push(run),

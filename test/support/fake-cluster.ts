@@ -14,6 +14,7 @@ import type { Catalogue } from '../../src/engine/deps.ts';
 import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { observationOf, UNREACHABLE } from './observation.ts';
 import { aSnap } from './member-facts.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/upgrade.ts';
 
 const HIGH = 402;
 const HEARTBEAT_MS = 10_000;
@@ -35,6 +36,8 @@ export interface FakeCluster extends FakeLxd {
   readonly prober: { probe: () => Promise<ClusterObservation> };
   /** Every text that was executed, as `kind@member` or `look kind@member`, in order. */
   readonly sent: string[];
+  /** Members that were told to keep the snap store closed. */
+  readonly keptClosed: string[];
   observe(): ClusterObservation;
   member(name: string): FakeMember;
   /** The next sending of this kind on this member ends so. */
@@ -69,6 +72,7 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
   const world: FakeCluster = {
     members,
     sent: [],
+    keptClosed: [],
     blindLook: null,
     rollBacks: 0,
     healingS: 0,
@@ -81,7 +85,8 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
     transport: {
       async exec(target, { text }) {
         if (text.startsWith(LOST)) return exited(4, '');
-        const { verb, call } = requireOrder(text);
+        if (text.startsWith(KEEP_STORE_CLOSED)) world.keptClosed.push(target.member.name);
+        const { verb, call } = requireOrder(text.replace(KEEP_STORE_CLOSED, ''));
         const at = `${call.kind}@${target.member.name}`;
         const isLook = verb === 'look';
         if (world.member(target.member.name).dead) return { kind: 'unreachable', reason: 'no route' };

@@ -19,7 +19,27 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
   return {
     ...world,
     of: (installation) => ({
-      guard: (member, run) => (world.held.get(member)?.owner === `${installation} ${run}` ? '' : LOST),
+      guard(member, run, { isCleanup }) {
+        const marker = world.held.get(member);
+        return marker?.owner === `${installation} ${run}` && (isCleanup || marker.until > clock.nowMs()) ? '' : LOST;
+      },
+      async renew({ members, run, needMs }) {
+        const owner = `${installation} ${run}`;
+        world.asked.push(`renew ${owner}`);
+        const now = clock.nowMs();
+        const until = now + Math.max(LIFE_MS, 2 * needMs);
+        const answering = members.filter((name) => !world.silent.has(name));
+        const gone = answering.filter((name) => (world.held.get(name)?.until ?? 0) <= now);
+        const valid = answering.filter((name) => !gone.includes(name));
+        const foreign = valid.filter((name) => world.held.get(name)?.owner !== owner);
+        for (const name of valid) if (!foreign.includes(name)) world.held.set(name, { owner, until });
+        const reasons = [
+          ...foreign.map((name) => ({ code: 'text', text: `${name} is held by ${world.held.get(name)?.owner}.` })),
+          ...(gone.length === 0 ? [] : [{ code: 'marker-gone', members: gone }]),
+        ];
+        if (reasons.length > 0) return { kind: 'lost', reasons };
+        return { kind: 'held', until, takenOver: [], silent: members.filter((name) => world.silent.has(name)) };
+      },
       async traces({ members }) {
         return members
           .filter(({ name }) => world.held.has(name))
@@ -41,7 +61,6 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
         const others = answering.filter((name) => !isFree(name));
         const isForeign = (by: string | undefined): boolean => by !== undefined && !by.startsWith(`${installation} `);
         const takenOver = answering.filter((name) => isFree(name) && isForeign(world.held.get(name)?.owner));
-        const placed = answering.filter((name) => world.held.get(name)?.owner !== owner);
         for (const name of answering.filter(isFree)) world.held.set(name, { owner, until });
 
         /** Left behind by runs of this installation that ended. */
@@ -63,7 +82,7 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
           };
         }
         const silent = members.filter((name) => world.silent.has(name));
-        return { kind: 'held', until, placed, takenOver, silent };
+        return { kind: 'held', until, takenOver, silent };
       },
       async prune(_cluster, _members, runs) {
         world.asked.push(`prune ${runs.join(' ')}`);

@@ -40,7 +40,7 @@ exit 0
 `;
 
 /**
- * curl's part: per transfer the file of \`-o\`, the words of \`-w\`, an HTTP code from answers/curl.NAME.code (200). With \`ipv4\` in the
+ * curl's part: per transfer the file of \`-o\`, the words of \`-w\`, an HTTP code from answers/curl.NAME.code (200; 000 times out). With \`ipv4\` in the
  * user's \`.curlrc\` it refuses a unix socket, as curl 7.88 does, unless it is told to leave that file out.
  */
 const CURL = `#!/bin/sh
@@ -54,7 +54,8 @@ finish_one() {
   [ -e "$LOCKSTEP_ROOT/answers/curl.$name.code" ] && code=$(cat "$LOCKSTEP_ROOT/answers/curl.$name.code")
   if [ "$code" = 200 ] && [ "$out" != /dev/null ]; then cat "$LOCKSTEP_ROOT/answers/curl.$name" >"$out"; fi
   printf '%s' "$words" | sed "s/%{http_code}/$code/; s/\\\\\\\\n/\\\\n/"
-  [ "$code" = 200 ] || { [ "$early" = yes ] && exit 22; }
+  [ "$code" != 000 ] || exit 28
+  [ "$code" = 200 ] || [ "$early" = no ] || exit 22
 }
 while [ $# -gt 0 ]; do
   case $1 in

@@ -7,13 +7,14 @@ import type { Store } from '../../src/ports/store.ts';
 /** Made once, since the migrations cost more than most tests. */
 let empty: Buffer | null = null;
 
-export function createMemoryStore(): Store {
+/** `content`: what `serialize` of another one returned. */
+export function createMemoryStore(content?: Buffer): Store & { serialize(): Buffer } {
   empty ??= makeEmpty();
-  const raw = openDatabase(empty);
+  const raw = openDatabase(content ?? empty);
   raw.pragma('foreign_keys = ON');
   const connection = wrap(raw, ':memory:');
   const store = storeOver(connection, { write: () => undefined, close: () => undefined });
-  return { ...store, close: async () => connection.close() };
+  return { ...store, serialize: () => raw.serialize(), close: async () => connection.close() };
 }
 
 function makeEmpty(): Buffer {

@@ -11,6 +11,7 @@ import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
 import { TYPED_FAULTS } from '../../words/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
+import { untilAborted } from '../../app/call/abortable.ts';
 
 /** What the composition root offers of the running Lockstep. */
 export interface ConsoleBackend {
@@ -61,9 +62,8 @@ export function createSession(options: SessionOptions): ConsoleSession {
   let threw = false;
 
   const settle = async (detached: AbortSignal): Promise<void> => {
-    const gone = aborted(detached);
-    if (options.waitsForRuns) await Promise.race([backend.runsIdle(), gone]);
-    await Promise.race([backend.outboxIdle(), gone]);
+    if (options.waitsForRuns) await untilAborted(backend.runsIdle(), detached);
+    await untilAborted(backend.outboxIdle(), detached);
   };
 
   const answer = async (problem: Problem): Promise<void> => {
@@ -127,13 +127,6 @@ export function isPersonName(name: string): boolean {
 
 function personOf(name: string, osUser: string): Person {
   return { platform: 'console', id: name, displayName: name, groups: [], osUser };
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 function badName(): Problem {

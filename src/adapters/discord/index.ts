@@ -75,7 +75,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   return {
     platform: 'discord',
     ...delivering,
-    groupsOf: (id) => rolesNow(api, guildId, id),
+    ...(guildId === null ? {} : { groupsOf: (id: string) => rolesNow(api, guildId, id) }),
     async start(surface: Surface) {
       const deps: IngressDeps = { surface, replies, actions, log, timers, stopping: stopping.signal, ...whereabouts };
       const shared = createListening(deps);

@@ -5,6 +5,7 @@
  * then waits 5 s for an answer that does not come: it is not shown those announcements.
  */
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
+import type { SocketModeClient } from '@slack/socket-mode';
 import type { Log, Timers } from '../../ports/system.ts';
 import { isRecord, parseJson } from '../../domain/base/json.ts';
 import { stringOf } from './json.ts';
@@ -32,7 +33,8 @@ export interface SocketLink extends Link {
   others(): number;
 }
 
-type Client = SocketModeReceiver['client'];
+/** `connect` replaces its internal `ws_message` listeners, so `package.json` pins the version that Bolt would leave open. */
+type Client = SocketModeClient;
 
 /** What Slack says before it ends a socket, where that is no ordinary replacement. */
 const REFUSED: Readonly<Record<string, string>> = {

@@ -1,16 +1,17 @@
 /**
  * The file that holds the beginning of a timeline after it was archived: packed JSON lines, first what the file is, then every entry with
- * its hash, then the runs and incidents that they tell of. Owns that format, which stays readable for ever, and how such a file is judged.
+ * its hash, then the runs and incidents that they tell of. Owns that format, which stays readable for ever, and the checks of one file by itself.
  */
-import { createHash } from 'node:crypto';
-import { closeSync, createReadStream, existsSync, fsyncSync, openSync, readdirSync, writeSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash, type Hash } from 'node:crypto';
+import { closeSync, createReadStream, fsyncSync, openSync, writeSync } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGunzip, gzipSync } from 'node:zlib';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { z } from 'zod';
+import { isRecord } from '../../domain/base/json.ts';
 
 interface About {
   readonly format: 'lockstep-archive';
@@ -48,6 +49,8 @@ export function createArchiveFile(path: string): ArchiveFile {
 }
 
 export interface Archive extends Pick<About, 'after' | 'last'> {
+  /** Of the packed file. */
+  readonly sha256: string;
   readonly entries: readonly TimelineEntry[];
   readonly runs: readonly Run[];
   readonly incidents: readonly Incident[];
@@ -57,76 +60,75 @@ export type ArchiveRead =
   | { readonly kind: 'whole'; readonly archive: Archive }
   /** `sequence`: the first entry that does not fit. */
   | { readonly kind: 'changed'; readonly sequence: number }
-  /** `foreign`: no archive; `later`: of a later Lockstep; else what the system says. */
+  /** `foreign`: no archive; `later`: of a later Lockstep; `long-line`, `malformed`; else what the system says. */
   | { readonly kind: 'unreadable'; readonly reason: string };
 
-/** All of it, proven by its own hashes: that it belongs to a timeline shows in `last`, which the timeline goes on from. */
+/** A run's line holds its scripts, about 100 kB for each member. */
+const MAX_LINE_BYTES = 64 * 1024 * 1024;
+const NEWLINE = 0x0a;
+
+const LINK = z.object({ sequence: z.int(), hash: z.string() });
+const NAMED = { id: z.string(), cluster: z.string() };
+const TIME = z.number().min(0).max(8.64e15);
+/** What the checks and the overview read. The hashes vouch for the rest. */
+const LINE = z.union([
+  z.object({ format: z.string(), after: LINK, last: LINK }),
+  z.object({ entry: LINK.extend({ recordedAt: TIME }) }),
+  z.object({ run: z.object({ ...NAMED, createdAt: TIME }) }),
+  z.object({ incident: z.object({ ...NAMED, opened: z.object({ at: TIME }) }) }),
+]);
+
+/** All of it, with the entries proven by their own hashes: that it belongs to a timeline shows in `last`, which the timeline goes on from. */
 export async function readArchive(path: string): Promise<ArchiveRead> {
   const entries: TimelineEntry[] = [];
   const runs: Run[] = [];
   const incidents: Incident[] = [];
+  const hash = createHash('sha256');
   let about: About | null = null;
   try {
-    for await (const line of linesOf(path)) {
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by createArchiveFile alone; the hashes show a change
-      const value = JSON.parse(line) as ArchiveLine;
-      if ('format' in value) about = value;
-      else if ('entry' in value) entries.push(value.entry);
-      else if ('run' in value) runs.push(value.run);
-      else incidents.push(value.incident);
+    for await (const line of linesOf(path, hash)) {
+      const parsed: unknown = JSON.parse(line);
+      if (about === null && isRecord(parsed) && parsed['format'] === 'lockstep-archive' && parsed['version'] !== 1) {
+        return { kind: 'unreadable', reason: 'later' };
+      }
+      if (!isArchiveLine(parsed)) return { kind: 'unreadable', reason: about === null ? 'foreign' : 'malformed' };
+      if ('format' in parsed) about = parsed;
+      else if ('entry' in parsed) entries.push(parsed.entry);
+      else if ('run' in parsed) runs.push(parsed.run);
+      else incidents.push(parsed.incident);
     }
   } catch (error) {
     return { kind: 'unreadable', reason: error instanceof Error ? error.message : String(error) };
   }
   if (about?.format !== 'lockstep-archive') return { kind: 'unreadable', reason: 'foreign' };
-  if (about.version !== 1) return { kind: 'unreadable', reason: 'later' };
   const { after, last } = about;
   const verdict = verifyChain(entries, null, after);
   if (verdict.kind === 'broken') return { kind: 'changed', sequence: verdict.sequence };
   const isAll = verdict.entries === last.sequence && verdict.head === last.hash;
   if (!isAll) return { kind: 'changed', sequence: Math.min(verdict.entries + 1, last.sequence) };
-  return { kind: 'whole', archive: { after, last, entries, runs, incidents } };
+  return { kind: 'whole', archive: { after, last, sha256: hash.digest('hex'), entries, runs, incidents } };
 }
 
-export type ArchivesVerdict =
-  | { readonly kind: 'whole'; readonly files: number; readonly hasExpected: boolean }
-  /** None in that directory ends with that entry. */
-  | { readonly kind: 'missing'; readonly last: ChainLink }
-  | { readonly kind: 'broken'; readonly path: string; readonly read: Exclude<ArchiveRead, { kind: 'whole' }> };
-
-/** From the entry before which the database begins, back to the first one: each file has to lead to the one before it. */
-export async function judgeArchives(directory: string, until: ChainLink, expected?: string): Promise<ArchivesVerdict> {
-  let hasExpected = false;
-  let last = until;
-  let files = 0;
-  while (last.sequence > 0) {
-    const name = namesIn(directory).find((each) => each.endsWith(`-${last.sequence}.jsonl.gz`));
-    if (name === undefined) return { kind: 'missing', last };
-    const path = join(directory, name);
-    const read = await readArchive(path);
-    if (read.kind !== 'whole') return { kind: 'broken', path, read };
-    const { archive } = read;
-    // Whole, and of another timeline.
-    if (archive.last.hash !== last.hash || archive.after.sequence >= last.sequence) return { kind: 'missing', last };
-    hasExpected ||= archive.entries.some(({ hash }) => hash === expected);
-    last = archive.after;
-    files += 1;
-  }
-  return { kind: 'whole', files, hasExpected };
+function isArchiveLine(value: unknown): value is ArchiveLine {
+  return isRecord(value) && ('format' in value || Object.keys(value).length === 1) && LINE.safeParse(value).success;
 }
 
-function namesIn(directory: string): readonly string[] {
-  return existsSync(directory) ? readdirSync(directory) : [];
-}
-
-async function* linesOf(path: string): AsyncGenerator<string> {
-  let rest = '';
+/** Adds the packed bytes to `hash`. */
+async function* linesOf(path: string, hash: Hash): AsyncGenerator<string> {
+  let parts: Buffer[] = [];
+  let length = 0;
+  const file = createReadStream(path).on('data', (bytes) => hash.update(bytes));
   // An error of either stream ends both, and is thrown here.
-  const text = pipeline(createReadStream(path), createGunzip(), () => undefined).setEncoding('utf8');
-  for await (const chunk of text) {
-    const lines = (rest + String(chunk)).split('\n');
-    rest = lines.pop() ?? '';
-    yield* lines;
+  const chunks: AsyncIterable<Buffer> = pipeline(file, createGunzip(), () => undefined);
+  for await (const chunk of chunks) {
+    let from = 0;
+    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, from)) {
+      yield Buffer.concat([...parts, chunk.subarray(from, end)]).toString();
+      [parts, length, from] = [[], 0, end + 1];
+    }
+    parts.push(chunk.subarray(from));
+    length += chunk.length - from;
+    if (length > MAX_LINE_BYTES) throw new Error('long-line');
   }
-  if (rest !== '') yield rest;
+  if (length > 0) yield Buffer.concat(parts).toString();
 }

@@ -23,6 +23,7 @@ import {
   streamEvidence,
   type ChainHead,
 } from './timeline.ts';
+import { checkIntegrity } from './integrity.ts';
 
 type AuditVerdict =
   | { readonly ok: true; readonly head: ChainHead | null }
@@ -55,6 +56,10 @@ export interface AuditReader extends Audit {
   /** The last entry that was archived; sequence 0 where none was. */
   archived(): ChainHead;
   listTimeline(query: TimelineQuery): readonly TimelineEntry[];
+  /** Every cluster that has a timeline entry or a run. Works with each released format. */
+  listClusters(): readonly string[];
+  /** What SQLite finds wrong with any table; null if nothing. */
+  findDamage(): string | null;
   close(): void;
 }
 
@@ -92,6 +97,8 @@ function verify(connection: Connection, expected: string | null): AuditVerdict {
   }
 }
 
+const CLUSTERS = 'SELECT cluster FROM timeline WHERE cluster IS NOT NULL UNION SELECT cluster FROM run';
+
 /** Opens the database of a data directory for reading, whether or not a process is running on it. */
 export function openAudit(dataDir: string): Result<AuditReader, Problem> {
   const files = dataFiles(dataDir);
@@ -109,6 +116,14 @@ export function openAudit(dataDir: string): Result<AuditReader, Problem> {
         })),
       archived: () => connection.read(() => archivedLink(connection)),
       listTimeline: (query) => connection.read(() => listEntries(connection, query)),
+      listClusters: () =>
+        connection.read(() =>
+          connection
+            .select<{ cluster: string }>(CLUSTERS)
+            .all()
+            .map(({ cluster }) => cluster),
+        ),
+      findDamage: () => checkIntegrity(connection),
       close: () => {
         connection.close();
       },

@@ -33,6 +33,9 @@ export function decideRun(connection: Connection, input: Input): Decided {
 function takeEffect(connection: Connection, input: Input, before: Run): Decided {
   const { record } = input;
   insertApproval(connection, input.run, record);
+  if (input.meta !== undefined) {
+    connection.run('INSERT OR REPLACE INTO meta (key, value) VALUES (?, ?)', input.meta.key, input.meta.value);
+  }
   insertEntries(connection, input.entries, record.at);
   if (record.decision === 'reject') {
     setState(connection, before, { to: 'rejected', at: record.at, explanation: reasonOf(record) });

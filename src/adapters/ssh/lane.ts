@@ -1,17 +1,19 @@
 /**
  * One member: its queue, its kept connection, and the outcome of each exec. At most one exec is in flight; the next one starts
- * when the one before has its outcome, steps before looks. Owns the precedence of outcomes; the facts come from `run-command.ts` and `connector.ts`.
+ * when the one before has its outcome. Time in the queue counts toward its limit.
+ * Owns the precedence of outcomes; the facts come from `run-command.ts` and `connector.ts`.
  */
-import { envelopeOf, type Envelope } from '../../lxd/envelope.ts';
+import { envelopeOf } from '../../lxd/envelope.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest, Target } from '../../ports/transport.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
-import { lossWords, nothingRanWords } from '../../words/ssh/connect.ts';
+import { busyWords, lossWords, nothingRanWords } from '../../words/ssh/connect.ts';
 import { stopReasonOf, withBound } from './bound.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { Connection } from './connection.ts';
 import type { Connector } from './connector.ts';
 import { type OutputCollector, createOutputCollector } from './output.ts';
+import { createQueue, type Turn } from './queue.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
 export interface Lane {
@@ -31,10 +33,16 @@ export interface LaneDependencies {
 /** 1 MiB: the port's default. */
 const DEFAULT_MAX_OUTPUT_BYTES = 1024 * 1024;
 
-interface Attempt {
-  readonly result: CommandResult | ConnectFailure;
-  readonly signal: AbortSignal;
+interface Exec {
+  readonly target: Target;
+  readonly request: ExecRequest;
+  readonly requestedMs: number;
+  /** Fires at the request's limit. */
+  readonly bound: AbortSignal;
 }
+
+/** A probe that times out after waiting for this share of its limit says nothing about the member. */
+const QUEUED_SHARE = 0.25;
 
 interface Kept {
   readonly connection: Connection;
@@ -44,9 +52,7 @@ interface Kept {
 
 export function createLane(dependencies: LaneDependencies): Lane {
   const { clock, timers, log, connector, life } = dependencies;
-  const steps: (() => Promise<void>)[] = [];
-  const looks: (() => Promise<void>)[] = [];
-  let busy = false;
+  const queue = createQueue(timers);
   let kept: Kept | null = null;
 
   function drop(): void {
@@ -61,7 +67,18 @@ export function createLane(dependencies: LaneDependencies): Lane {
     return null;
   }
 
-  async function attempt(target: Target, sent: Envelope, output: OutputCollector, signal: AbortSignal) {
+  function isLate({ request, requestedMs }: Exec): boolean {
+    return clock.monotonicMs() - requestedMs > (request.startWithinMs ?? Infinity);
+  }
+
+  async function attempt(
+    exec: Exec,
+    output: OutputCollector,
+    signal: AbortSignal,
+  ): Promise<CommandResult | ConnectFailure | 'late'> {
+    const { target, request } = exec;
+    const sent = envelopeOf(request.text, target.ssh);
+    if (isLate(exec)) return 'late';
     const old = findKept(target);
     if (old !== null) {
       const result = await runCommand(old, sent, output, signal);
@@ -73,20 +90,20 @@ export function createLane(dependencies: LaneDependencies): Lane {
     if (!fresh.ok) return fresh.error;
     kept = { connection: fresh.value, address: addressOf(target) };
     log.debug('ssh connected', { member: target.member.name });
-    return await runCommand(fresh.value, sent, output, signal);
+    return isLate(exec) ? 'late' : await runCommand(fresh.value, sent, output, signal);
   }
 
-  async function run(target: Target, request: ExecRequest, requestedMs: number): Promise<ExecOutcome> {
-    if (life.aborted) return unreachable(lossWords('stopping'));
+  /** Null if it was interrupted for a step, and is to be run again. */
+  async function run(exec: Exec, { preempted }: Turn): Promise<ExecOutcome | null> {
+    const { target, request, requestedMs, bound } = exec;
     const output = createOutputCollector(request.maxOutputBytes ?? DEFAULT_MAX_OUTPUT_BYTES);
-    const sent = envelopeOf(request.text, target.ssh);
-    const { result, signal } = await withBound(timers, request.timeoutMs, life, async (bound): Promise<Attempt> => {
-      return { result: await attempt(target, sent, output, bound), signal: bound };
-    });
+    const result = await attempt(exec, output, AbortSignal.any([bound, preempted]));
+    if (result === 'late') return busy();
     // A channel that was left open would sit on the connection, and its late output in the next exec's way.
     if (result.kind !== 'ended' || !result.complete) drop();
+    if (preempted.aborted && (result.kind !== 'ended' || !result.complete)) return null;
     if (isRefusalInSilence(result) && output.isSilent()) output.addStderr(Buffer.from(nothingRanWords()));
-    const outcome = outcomeOf(result, signal, (complete) => ({
+    const outcome = outcomeOf(result, bound, (complete) => ({
       stdout: output.stdout(),
       stderr: output.stderr(),
       truncated: output.truncated() || !complete,
@@ -97,26 +114,29 @@ export function createLane(dependencies: LaneDependencies): Lane {
     return outcome;
   }
 
-  async function work(): Promise<void> {
-    if (busy) return;
-    busy = true;
-    for (let next = steps.shift() ?? looks.shift(); next !== undefined; next = steps.shift() ?? looks.shift()) {
-      await next();
+  async function runInTurn(exec: Exec): Promise<ExecOutcome> {
+    const { request, requestedMs, bound } = exec;
+    for (;;) {
+      const turn = await queue.wait(request, bound);
+      if (turn === null) return life.aborted ? unreachable(lossWords('stopping')) : busy();
+      const wasQueued = clock.monotonicMs() - requestedMs > request.timeoutMs * QUEUED_SHARE;
+      const outcome = await run(exec, turn).finally(() => turn.release());
+      if (outcome?.kind === 'timed-out' && request.yields === true && wasQueued) return busy();
+      if (outcome !== null) return outcome;
     }
-    busy = false;
   }
 
   return {
-    exec: (target, request) => {
+    exec(target, request) {
       const requestedMs = clock.monotonicMs();
-      return new Promise((resolve, reject) => {
-        const turn = (): Promise<void> => run(target, request, requestedMs).then(resolve, reject);
-        (request.yields === true ? looks : steps).push(turn);
-        void work();
-      });
+      return withBound(timers, request.timeoutMs, life, (bound) => runInTurn({ target, request, requestedMs, bound }));
     },
     close: drop,
   };
+}
+
+function busy(): ExecOutcome {
+  return { kind: 'unreachable', reason: busyWords(), isBusy: true };
 }
 
 function isRefusalInSilence(result: CommandResult | ConnectFailure): boolean {

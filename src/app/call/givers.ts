@@ -1,12 +1,13 @@
 /**
- * Who gave an approval, kept so that it can be asked again what they are now. Written before the approval itself; a giver without one
- * means nothing. Where the platform can't say, the groups of then count.
+ * A run's approvals, judged by the roles of this moment. The approver's account and groups are stored with each approval, so that this is
+ * possible later. Approvals to continue a paused run are timeline entries.
  */
 import { z } from 'zod';
 import { type Person, principalOf } from '../../domain/policy/person.ts';
-import type { CountSays } from '../../domain/says/access.ts';
-import type { Run } from '../../domain/run/run.ts';
-import { standingOf, whyNotApproved, type Given, type Standing } from '../../domain/policy/standing.ts';
+import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
+import { approvalStatusOf, standingOf, type Given, type Standing } from '../../domain/policy/standing.ts';
 import type { AppDeps } from './deps.ts';
 import { findCluster } from './clusters.ts';
 import { parseJson } from '../../domain/base/json.ts';
@@ -14,7 +15,7 @@ import { PLATFORM } from './stored.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { identityOf } from '../../domain/policy/policy.ts';
 
-type Needed = Pick<AppDeps, 'store' | 'clusters'> & Partial<Pick<AppDeps, 'chats'>>;
+type Needed = Pick<AppDeps, 'store' | 'clusters' | 'clock'> & Partial<Pick<AppDeps, 'chats'>>;
 
 const PERSON = z.object({
   platform: PLATFORM,
@@ -25,37 +26,89 @@ const PERSON = z.object({
   isGuest: z.literal(true).exactOptional(),
 });
 
-export async function saveGiver({ store }: Needed, run: Run, by: string, person: Person): Promise<void> {
-  await store.setMeta(keyOf(run, by), JSON.stringify(person));
+interface Stored {
+  readonly record: ApprovalRecord;
+  /** Where its approver is stored. */
+  readonly key: string;
 }
 
-/** Without `chats` the groups of then are taken for those of now: for a card, which is drawn again and again. */
-export async function findStanding(deps: Needed, run: Run): Promise<Standing> {
+/** The approver, to be stored in the same commit as an approval of the plan. */
+export function giverMeta(run: Run, by: string, person: Person): { readonly key: string; readonly value: string } {
+  return { key: keyOf(run, by), value: JSON.stringify(person) };
+}
+
+/** Call it before the entry is appended. The key includes the entry's time, so it replaces no other approver. */
+export async function saveRenewalGiver(
+  { store }: Needed,
+  run: Run,
+  { by, at }: ApprovalRecord,
+  person: Person,
+): Promise<void> {
+  await store.setMeta(renewalKeyOf(run, by, at), JSON.stringify(person));
+}
+
+/** Without `chats` the recorded groups apply: for a card, which is drawn again and again. */
+export async function findStanding(deps: Needed, run: Run, scope: ApprovalScope = 'all'): Promise<Standing> {
   const cluster = findCluster(deps, run.cluster);
   if (cluster === undefined) return { counting: [], lapsed: [] };
-  const given = run.approvals.map(
-    async (record): Promise<Given> => ({ record, person: await personNow(deps, run, record.by) }),
-  );
+  const now = deps.clock.nowMs();
+  const isRecent = ({ at }: ApprovalRecord): boolean => at <= now && now - at < cluster.approvals.expiresMs;
+  const stored = await listApprovals(deps, run, scope);
+  const given = stored
+    .filter(({ record }) => scope !== 'renewed' || isRecent(record))
+    .map((one) => judge(deps, one, { trustsRecord: scope === 'all' || isRecent(one.record) }));
   return standingOf(cluster, run, await Promise.all(given));
 }
 
-/** For the start of a run: null while its approvals are worth what they were. */
-export async function whyLapsed(deps: Needed, run: Run): Promise<CountSays | null> {
+export async function checkApprovals(deps: Needed, run: Run, scope: ApprovalScope): Promise<ApprovalStatus> {
   const cluster = findCluster(deps, run.cluster);
-  return cluster === undefined ? null : whyNotApproved(cluster, await findStanding(deps, run));
+  if (cluster === undefined) return { shortfall: { lapsed: [], counting: 0, required: 1 }, isBreakGlass: false };
+  return approvalStatusOf(cluster, await findStanding(deps, run, scope));
 }
 
-async function personNow({ store, chats }: Needed, run: Run, by: string): Promise<Person | null> {
-  const text = await store.getMeta(keyOf(run, by));
-  if (text === null) return null;
-  // Damage throws: no run starts on an approval whose giver can't be told.
+/** Renewals come newest first, so that a person's later break-glass approval is the one that counts. */
+async function listApprovals({ store }: Needed, run: Run, scope: ApprovalScope): Promise<readonly Stored[]> {
+  const original = run.approvals.map((record) => ({ record, key: keyOf(run, record.by) }));
+  if (run.startedAt === null) return scope === 'renewed' ? [] : original;
+  const entries = await store.listTimeline({ run: run.id });
+  const first = scope === 'renewed' ? entries.findLastIndex(voidsRenewals) + 1 : 0;
+  const renewals = entries.slice(first).flatMap(({ says, actor, happenedAt: at }): readonly Stored[] => {
+    const renewal = says?.find((one) => one.code === 'reapproved');
+    if (renewal === undefined) return [];
+    const record = { by: renewal.by, describedAs: actor, at, decision: 'approve', reason: renewal.glass } as const;
+    return [{ record, key: renewalKeyOf(run, renewal.by, at) }];
+  });
+  return [...renewals.toReversed(), ...(scope === 'renewed' ? [] : original)];
+}
+
+/** An admission uses them up. After a restore it is unknown whether they were used. */
+function voidsRenewals({ kind, says }: TimelineEntry): boolean {
+  return kind === 'run-started' || kind === 'run-resumed' || says?.some(({ code }) => code === 'restored') === true;
+}
+
+async function judge(
+  { store, chats }: Needed,
+  { record, key }: Stored,
+  { trustsRecord }: { readonly trustsRecord: boolean },
+): Promise<Given> {
+  const text = await store.getMeta(key);
+  if (text === null) return { record, person: null };
+  // Damage throws: no run starts on an approval whose approver is unknown.
   const person = PERSON.parse(parseJson(text));
-  const groups = (await chats?.get(person.platform)?.groupsOf?.(person.id)) ?? person.groups;
-  return { ...person, groups };
+  const chat = chats?.get(person.platform);
+  const groups = (await chat?.groupsOf?.(person.id)) ?? null;
+  if (groups !== null) return { record, person: { ...person, groups } };
+  const cannotBeAsked = person.platform === 'console' || (chat !== undefined && chat.groupsOf === undefined);
+  if (trustsRecord || cannotBeAsked || person.groups.length === 0) return { record, person };
+  return { record, person: { ...person, groups: [] }, isUnconfirmed: true };
 }
 
 function keyOf({ id }: Run, by: string): string {
   return `giver:${id}:${by}`;
+}
+
+function renewalKeyOf({ id }: Run, by: string, at: number): string {
+  return `renewal-giver:${id}:${by}:${at}`;
 }
 
 /**

@@ -79,6 +79,7 @@ const FAILED: Readonly<Record<Exclude<Reach['kind'], 'answered'>, Omit<Failure, 
   'host-key-refused': { id: 'host-key', after: 1 },
   'auth-failed': { id: 'login', after: 2 },
   'sudo-refused': { id: 'sudo', after: 3 },
+  busy: { id: 'answer', after: 0 },
   garbled: { id: 'answer', after: 3 },
 };
 

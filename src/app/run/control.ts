@@ -66,7 +66,7 @@ async function endAtRest(call: Call, run: Run, by: string): Promise<void> {
     from: AT_REST,
     to: 'aborted',
     at: call.deps.clock.nowMs(),
-    explanation: [{ code: 'aborted', by, when: 'at-rest' }, ...leftBy(run)],
+    explanation: [{ code: 'aborted', by, when: 'at-rest' }, ...leftBy(run, { isEnding: true })],
     entries: [
       entryBy(
         call,

@@ -2,16 +2,18 @@
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import { describePerson, principalOf } from '../../domain/policy/person.ts';
 import { identityOf } from '../../domain/policy/policy.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Decided } from '../../ports/store.ts';
 import { needsAnotherWords, rejectedWords, startsWords } from '../../words/answers/decisions.ts';
 import type { Call } from '../call/call.ts';
 import { confirmDecision, showAtConsole } from '../call/card-place.ts';
 import { findCluster } from '../call/clusters.ts';
-import { findStanding, saveGiver, giverOf } from '../call/givers.ts';
+import { findStanding, giverMeta, giverOf } from '../call/givers.ts';
 import { entryBy } from '../call/entries.ts';
 import { announce } from '../call/milestones.ts';
 import { waitForRun } from '../call/wait.ts';
+import { reapprove } from './reapprove.ts';
 import { tidyStaged } from './staged.ts';
 import { type Approval, reasonsAgainstApproval, reasonAgainstRejection } from './may-decide.ts';
 import { refuseDecision, refuseUndecided, refuseUnconfigured } from './refuse-decision.ts';
@@ -27,11 +29,12 @@ export async function approve(call: Call, run: Run, request: ApproveRequest): Pr
   if (cluster === undefined) return refuseUnconfigured(call, run, 'approve');
   const reasons = reasonsAgainstApproval(call, cluster, run, request);
   if (reasons.length > 0) return refuseDecision(call, cluster, run, reasons, 'approve');
+  const renewal = findApprovalRequest(run);
+  if (renewal !== undefined) return reapprove(call, cluster, run, { ...request, renewal });
   const broken = request.breakGlass !== null;
   const says = { code: 'approved', run: run.id, digest: run.digest.slice(0, 12), glass: request.breakGlass } as const;
   const { counting, lapsed } = await findStanding(call.deps, run);
   const by = giverOf(cluster, call.person, counting, lapsed);
-  await saveGiver(call.deps, run, by, call.person);
   const decided = await call.deps.store.decide({
     run: run.id,
     record: {
@@ -45,6 +48,7 @@ export async function approve(call: Call, run: Run, request: ApproveRequest): Pr
     required: broken ? 1 : cluster.approvals.required + lapsed.length,
     entries: [entryBy(call, 'approval-given', { cluster: run.cluster, run: run.id }, says)],
     tokenHash: request.tokenHash,
+    meta: giverMeta(run, by, call.person),
   });
   await answerApproval(call, cluster, decided, request);
 }

@@ -9,6 +9,7 @@ import {
   isSamePerson,
   missingReason,
 } from '../../domain/policy/policy.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
 import { accessReason } from '../../words/access.ts';
 import { confirmStopWords, ownRunWords, undecidableWords } from '../../words/answers/decisions.ts';
@@ -27,7 +28,8 @@ export function reasonsAgainstApproval(
   run: Run,
   request: Approval,
 ): readonly RefusalReason[] {
-  const notPending = pendingReason(run);
+  const renewal = findApprovalRequest(run);
+  const notPending = renewal === undefined ? pendingReason(run) : null;
   if (notPending !== null) return [notPending];
   const action = approvalAction(run.plan, request.breakGlass);
   const verdict = authorise({ person: call.person, action, cluster, requestedBy: run.requestedBy });
@@ -35,8 +37,8 @@ export function reasonsAgainstApproval(
     const said = accessReason(verdict.reason);
     return action === 'break-glass' ? [said] : [...ownReason(call, cluster, run, said), said];
   }
-  const start = run.plan.startsAt ?? call.deps.clock.nowMs();
-  const window = action === 'break-glass' ? null : checkChangeWindow(cluster, start);
+  const start = (renewal === undefined ? run.plan.startsAt : undefined) ?? call.deps.clock.nowMs();
+  const window = action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start);
   const refused = missingReason(run.plan, request.breakGlass) ?? window;
   const reason = refused === null ? stopReason(run, request.confirmStop) : accessReason(refused);
   return reason === null ? [] : [reason];

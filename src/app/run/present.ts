@@ -9,6 +9,7 @@ import { runData, runMessage } from '../../chat/views/run.ts';
 import { entryMessage, milestoneMessage } from '../../chat/views/timeline.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Rendered } from '../../ports/chat.ts';
@@ -73,10 +74,12 @@ async function calledAgain(deps: PresentDeps, entry: TimelineEntry): Promise<rea
   if (entry.kind === 'incident-worsened' && entry.cluster !== null) {
     return calledToIncident(findCluster(deps, entry.cluster));
   }
-  if (entry.kind !== 'approval-asked' || entry.actor !== REMINDER || entry.run === null) return [];
+  const isReminder = entry.kind === 'approval-asked' && entry.actor === REMINDER;
+  const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
+  if (!(isReminder || asksAgain) || entry.run === null) return [];
   const run = await deps.store.findRun(entry.run);
   const cluster = run === null ? undefined : findCluster(deps, run.cluster);
-  if (run?.state !== 'awaiting-approval') return [];
+  if (run === null || (run.state !== 'awaiting-approval' && findApprovalRequest(run) === undefined)) return [];
   return calledToApprove(cluster, run, approvalTerms(cluster, run.plan));
 }
 

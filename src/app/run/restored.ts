@@ -1,41 +1,44 @@
 /**
- * A data directory that was put back from a copy: what was under way in it may have ended since, or be half done, so nothing of it goes
- * on before a person has looked.
+ * Stops the open runs of a restored database. Any of them may have been decided, continued or ended after the backup, so none continues
+ * on its old approval. One that has changed nothing ends as `stale`; any other is paused without its lease.
  */
-import type { Run, RunState } from '../../domain/run/run.ts';
-import type { RunId } from '../../domain/base/ids.ts';
+import { hasSentChange, leaseKey, pauseReasons } from '../../domain/run/admission.ts';
+import type { Run } from '../../domain/run/run.ts';
 import type { RunSays } from '../../domain/says/run.ts';
-import type { TimelineKind } from '../../domain/timeline/timeline.ts';
+import { VERBS } from '../../lxd/verbs/index.ts';
 import type { StateChange, Store } from '../../ports/store.ts';
 import { runWords } from '../../words/runs/run.ts';
 
-interface Stop {
-  readonly from: 'running' | 'approved';
-  readonly to: RunState;
-  readonly kind: TimelineKind;
-}
+const STATES = ['running', 'paused', 'approved', 'awaiting-approval'] as const;
 
-const STOPS: readonly Stop[] = [
-  { from: 'running', to: 'paused', kind: 'run-paused' },
-  { from: 'approved', to: 'stale', kind: 'run-stale' },
-];
-
-/** The runs that were stopped. */
-export async function standStill(store: Store, now: number): Promise<readonly RunId[]> {
-  const stopped: RunId[] = [];
-  for (const stop of STOPS) {
-    for (const run of await store.listRuns({ states: [stop.from] })) {
-      await store.changeState({ ...changeOf(run, stop, now), run: run.id, at: now });
-      stopped.push(run.id);
+/** Returns the runs that were stopped, as they are now. */
+export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number): Promise<readonly Run[]> {
+  const stopped: Run[] = [];
+  await store.expireRuns(now);
+  const runs = await store.listRuns({ states: STATES });
+  for (const was of STATES) {
+    for (const run of runs.filter(({ state }) => state === was)) {
+      await store.setMeta(leaseKey(run.id), '0');
+      const changed = await store.changeState(changeOf(run, { code: 'restored', was }, now));
+      if (changed.ok) stopped.push(changed.value);
     }
   }
   return stopped;
 }
 
-function changeOf(run: Run, { from, to, kind }: Stop, now: number): Omit<StateChange, 'run' | 'at'> {
-  const explanation: readonly RunSays[] = [{ code: 'restored', was: from }];
+function changeOf(run: Run, restored: RunSays<'restored'>, now: number): StateChange {
+  const to = hasSentChange(VERBS, run) ? 'paused' : 'stale';
+  const explanation: readonly RunSays[] =
+    to === 'stale'
+      ? [restored, { code: 'draft-again', cluster: run.cluster, strategy: run.strategy }]
+      : [
+          restored,
+          { code: 'needs-approval' },
+          ...pauseReasons(run).filter(({ code }) => code !== 'restored'),
+          { code: 'approve-again', run: run.id, isLeaseLost: true, retry: null },
+        ];
   const says: readonly RunSays[] = [{ code: 'about', run: run.id }, ...explanation];
-  const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null };
-  const entry = { ...about, happenedAt: now, kind, actor: 'lockstep', text: runWords(says), evidence: null, says };
-  return { from: [from], to, explanation, entries: [entry] };
+  const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null, actor: 'lockstep' };
+  const entry = { ...about, happenedAt: now, kind: `run-${to}`, text: runWords(says), evidence: null, says } as const;
+  return { run: run.id, from: [run.state], to, at: now, explanation, entries: [entry] };
 }

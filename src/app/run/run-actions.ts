@@ -2,6 +2,7 @@
 import type { Action } from '../../chat/message.ts';
 import { againCommand } from '../../words/cards/values.ts';
 import { takesGlass } from '../../domain/plan/plan.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isAppointed,
   isEnded,
@@ -60,6 +61,7 @@ function offeredBy(run: Run): readonly Offered[] {
   }
   if (DRAFTED_AGAIN.has(run.state)) return [draftAgainButton(run)];
   if (run.state !== 'paused') return [];
+  if (findApprovalRequest(run) !== undefined) return [...reapprovalButtons(run), abortButton(run)];
   const open = openSteps(run);
   const goOn =
     open.length === 0 ? [goOnButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));
@@ -97,6 +99,12 @@ function approvalButtons(run: Run): readonly Offered[] {
     { label: 'Approve', style: 'primary', confirm: approveConfirm(run), command, meaning: ofRun(run, 'approve') },
     reject,
   ];
+}
+
+/** The plan's own button is used up, so this one has another token. */
+function reapprovalButtons(run: Run): readonly Offered[] {
+  const buttons = approvalButtons(run).filter(({ meaning }) => meaning.kind === 'approve');
+  return buttons.map((button) => ({ ...button, meaning: { ...button.meaning, step: 'remaining' } }));
 }
 
 /** No second question: the words are one. */

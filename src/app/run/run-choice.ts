@@ -1,4 +1,5 @@
 /** Which run a command is about: the one whose id begins so, or without an id the only one that fits. */
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/base/result.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
@@ -154,7 +155,9 @@ function onlyOneThatFits(
   group: Group | null,
 ): Result<Run, Rendered> {
   const now = call.deps.clock.nowMs();
-  const all = runs.filter((run) => question.fits.includes(run.state) && !isExpired(run, now));
+  const fits = (run: Run): boolean =>
+    question.fits.includes(run.state) || (question.command === 'approve' && findApprovalRequest(run) !== undefined);
+  const all = runs.filter((run) => fits(run) && !isExpired(run, now));
   const fitting = group === null ? all : all.filter((run) => group.holds(run));
   if (group !== null && fitting.length === 0 && all[0] !== undefined) {
     return err(

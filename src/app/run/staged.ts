@@ -9,30 +9,40 @@ import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../call/deps.ts';
 import { parseJson } from '../../domain/base/json.ts';
 import { PLATFORM } from '../call/stored.ts';
+import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
 
 /** Members that did not answer are asked again so much later, in ms. */
 const AGAIN_MS = 10 * 60_000;
 
-const atWork = new WeakMap<object, Set<ClusterName>>();
+/** Per store and cluster: the staging or clean-up that is under way. Only one of them works on the members at a time. */
+const underWay = new WeakMap<object, Map<ClusterName, Promise<unknown>>>();
 
-function atWorkOn(store: object): Set<ClusterName> {
-  const known = atWork.get(store) ?? new Set<ClusterName>();
-  atWork.set(store, known);
+function underWayIn(store: object): Map<ClusterName, Promise<unknown>> {
+  const known = underWay.get(store) ?? new Map<ClusterName, Promise<unknown>>();
+  underWay.set(store, known);
   return known;
 }
 
-/** Remembered before the first member is asked. While `work` lasts nothing of it goes. */
-export async function whileStaging<T>({ store }: Pick<Deps, 'store'>, cluster: ClusterName, work: () => Promise<T>) {
-  const names = atWorkOn(store);
-  names.add(cluster);
-  try {
+async function exclusively<T>(store: object, cluster: ClusterName, work: () => Promise<T>): Promise<T> {
+  const busy = underWayIn(store);
+  while (busy.has(cluster)) await busy.get(cluster)?.catch(() => undefined);
+  const working = work().finally(() => busy.delete(cluster));
+  busy.set(cluster, working);
+  return working;
+}
+
+/** Waits for a clean-up that is under way. The staging is recorded before the first member is asked, and nothing is removed during `work`. */
+export function whileStaging<T>(
+  { store }: Pick<Deps, 'store'>,
+  cluster: ClusterName,
+  work: () => Promise<T>,
+): Promise<T> {
+  return exclusively(store, cluster, async () => {
     await keepStaged(store, cluster, 0);
-    return await work();
-  } finally {
-    names.delete(cluster);
-  }
+    return work();
+  });
 }
 
 const PLACE = z.object({
@@ -71,24 +81,22 @@ export async function keepStaged(store: Pick<Store, 'setMeta'>, cluster: Cluster
 
 /** Takes away what nobody needs any more. Safe to call at any time, and often. */
 export async function tidyStaged(deps: Deps): Promise<void> {
-  const { store, clock, clusters, stager, log } = deps;
-  if (stager === undefined) return;
-  const busy = atWorkOn(store);
-  for (const cluster of clusters) {
-    const until = await store.getMeta(keyOf(cluster.name));
-    if (until === null || until === GONE || busy.has(cluster.name) || clock.nowMs() < Number(until)) continue;
-    if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') continue;
-    busy.add(cluster.name);
-    try {
-      await endCard(deps, cluster.name);
-      const left = await stager.unstage(cluster);
-      if (left.length > 0)
-        log.info('what was staged could not be removed yet', { cluster: cluster.name, left: left.join(', ') });
-      await store.setMeta(keyOf(cluster.name), left.length === 0 ? GONE : String(clock.nowMs() + AGAIN_MS));
-    } finally {
-      busy.delete(cluster.name);
-    }
+  for (const cluster of deps.clusters) {
+    if (underWayIn(deps.store).has(cluster.name)) continue;
+    await exclusively(deps.store, cluster.name, () => tidyCluster(deps, cluster));
   }
+}
+
+async function tidyCluster(deps: Deps, cluster: ClusterConfig): Promise<void> {
+  const { store, clock, stager, log } = deps;
+  const until = await store.getMeta(keyOf(cluster.name));
+  if (stager === undefined || until === null || until === GONE || clock.nowMs() < Number(until)) return;
+  if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') return;
+  await endCard(deps, cluster.name);
+  const left = await stager.unstage(cluster);
+  if (left.length > 0)
+    log.info('what was staged could not be removed yet', { cluster: cluster.name, left: left.join(', ') });
+  await store.setMeta(keyOf(cluster.name), left.length === 0 ? GONE : String(clock.nowMs() + AGAIN_MS));
 }
 
 const GONE = '';

@@ -3,12 +3,11 @@ import { RUN_ID_PATTERN, type RunId } from '../../domain/base/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { visibleClusters } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
+import { expirePlans } from './waiting.ts';
 
 /** Closed approvals first, so that nobody approves a run whose time is over. */
 export async function expireOld(call: Call): Promise<void> {
-  const { store, clock, outbox } = call.deps;
-  const expired = await store.expireRuns(clock.nowMs());
-  if (expired.length > 0) outbox.kick();
+  await expirePlans(call.deps);
 }
 
 function isRunId(text: string): text is RunId {

@@ -6,14 +6,20 @@ import { announce, announceEntry } from '../call/milestones.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 
+/** Ends the plans whose time is over, and says so in their threads. */
+export async function expirePlans(deps: Deps): Promise<void> {
+  const expired = await deps.store.expireRuns(deps.clock.nowMs());
+  for (const run of expired) await announce(deps, run, 'expired');
+  if (expired.length > 0) deps.outbox.kick();
+}
+
 export async function watchApprovals(deps: Deps): Promise<void> {
   const now = deps.clock.nowMs();
-  const expired = await deps.store.expireRuns(now);
-  for (const run of expired) await announce(deps, run, 'expired');
+  await expirePlans(deps);
   const waiting = await deps.store.listRuns({ states: ['awaiting-approval'] });
   const late = waiting.filter(({ createdAt, expiresAt }) => now - createdAt >= (expiresAt - createdAt) / 2);
   const reminded = await Promise.all(late.map((run) => remind(deps, run, now)));
-  if (expired.length > 0 || reminded.includes(true)) deps.outbox.kick();
+  if (reminded.includes(true)) deps.outbox.kick();
 }
 
 /** False when it was done before, also by an earlier process. */

@@ -2,11 +2,11 @@
 import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
 import type { RunId } from '../../domain/base/ids.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { FilePart } from '../../ports/chat.ts';
+import type { FilePart, Rendered } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { FORMAT_WORDS, type ReportFormat } from '../../report/formats.ts';
 import { noTimelineWords } from '../../words/answers/lines.ts';
-import { noPictureWords, noteNext } from '../../words/answers/timelines.ts';
+import { noPictureWords, noteNext, perhapsArchived } from '../../words/answers/timelines.ts';
 import { answerProblem } from '../call/answer.ts';
 import { visibleClusters } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
@@ -84,7 +84,7 @@ async function find(call: Call, about: string | null): Promise<Found | null> {
 async function ofRun(call: Call, id: string): Promise<Found | null> {
   const chosen = await chooseRun(call, { id, fits: [], command: 'timeline' });
   if (!chosen.ok) {
-    await call.tell(chosen.error);
+    await tellNotFound(call, id, chosen.error);
     return null;
   }
   const { cluster, id: run }: { readonly cluster: Reported['cluster']; readonly id: RunId } = chosen.value;
@@ -94,13 +94,24 @@ async function ofRun(call: Call, id: string): Promise<Found | null> {
 async function ofIncident(call: Call, id: string): Promise<Found | null> {
   const chosen = await chooseIncident(call, { id, cluster: null, fits: [], command: 'timeline' });
   if (!chosen.ok) {
-    await call.tell(chosen.error);
+    await tellNotFound(call, id, chosen.error);
     return null;
   }
   const incident = chosen.value;
   const next = incident.state === 'resolved' ? `status ${incident.cluster}` : noteNext(incident.id);
   const queries = [{ incident: incident.id }];
   return { kind: 'incident', name: incident.id, cluster: incident.cluster, incident, queries, next };
+}
+
+/** An id that the database does not know may have been archived. */
+async function tellNotFound(call: Call, id: string, answer: Rendered): Promise<void> {
+  const { data } = answer;
+  const isUnknown = data?.kind === 'problem' && (data.code === 'unknown-run' || data.code === 'unknown-incident');
+  if (!isUnknown) return call.tell(answer);
+  const notes = await call.deps.store.listTimeline({ cluster: null, kind: 'note' });
+  if (!notes.some(({ says }) => says?.some(({ code }) => code === 'archived'))) return call.tell(answer);
+  const { text, next } = perhapsArchived(id);
+  await answerProblem(call, { code: data.code, text: `${data.text} ${text}`, next });
 }
 
 function everything(call: Call): Found {

@@ -2,7 +2,7 @@
  * `upgrade`: a look, the same snap laid ready on every member, a second look that reads it, and then a plan that waits for approval like
  * any other. Owns the way up to the plan; nothing that runs is changed on it.
  */
-import { joinedMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
+import { stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { type ClusterName, type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
 import { shortVersion } from '../../words/cards/values.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
@@ -34,6 +34,8 @@ import type { UpgradeTarget } from './choose-revision.ts';
 import { findTarget } from './find-target.ts';
 import { findLastGap } from './last-gap.ts';
 import { createProgressCard } from './progress-card.ts';
+import { lxd } from '../../domain/base/phrase.ts';
+import { STAGING_CARD } from '../../words/cards/staging.ts';
 
 export interface UpgradeRequest {
   /** A version or a revision; null for the newest of the channel. */
@@ -58,7 +60,10 @@ export async function upgrade(call: Call, cluster: ClusterConfig, request: Upgra
   if (!startsAt.ok) return call.tell(startsAt.error);
   const names = underWay.get(deps) ?? new Set<ClusterName>();
   underWay.set(deps, names);
-  if (names.has(cluster.name)) return call.tell({ message: joinedMessage(cluster.name), data: null });
+  if (names.has(cluster.name)) {
+    const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
+    return refuse(call, titleOf(cluster), refusalOf(cluster, [reason], lxd('runs')));
+  }
   names.add(cluster.name);
   try {
     await prepare(call, cluster, { ...request, startsAt: startsAt.value });

@@ -17,7 +17,9 @@ export function refusalData(refusal: Refusal): RefusalData {
 /** `title` says what was refused: "Not recovering prod". Nothing was changed, or it would be no refusal. */
 export function refusalMessage(title: string, refusal: Refusal, actions: readonly Action[] = []): Message {
   const texts = refusal.reasons.map((reason) => reason.text);
-  const shown = fitting(texts, MOST_LINES.refusal - 2);
+  // The reader has to choose between these, so none can be left out.
+  const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
+  const shown = isChoice ? texts : fitting(texts, MOST_LINES.refusal - 2);
   const more = texts.length - shown.length;
   const named = MATTERS_WHO.has(refusal.reasons[0]?.code ?? '')
     ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])

@@ -49,9 +49,3 @@ export function brokenOffMessage(cluster: string): Message {
   const words = STAGING_CARD.brokenOff(cluster);
   return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
 }
-
-/** To who asks for the same while it is under way. */
-export function joinedMessage(cluster: string): Message {
-  const words = STAGING_CARD.already(cluster);
-  return message(words, 'neutral', [text(words)]);
-}

@@ -18,6 +18,7 @@ import { standsAlone } from './membership.ts';
 export function incompleteRules(situation: Situation): readonly Finding[] {
   return [
     ...garbled(situation),
+    ...busy(situation),
     ...gaps(situation),
     ...noTable(situation),
     ...disagreement(situation),
@@ -32,6 +33,11 @@ function garbled(situation: Situation): readonly Finding[] {
   );
   const severity = clusterWorks(situation) ? 'warning' : 'critical';
   return incomplete(situation, named, { of: 'garbled' }, { severity, evidence: named.map(sshEvidence) });
+}
+
+function busy(situation: Situation): readonly Finding[] {
+  const named = situation.members.filter(({ observation }) => observation.reach.kind === 'busy');
+  return incomplete(situation, named, { of: 'busy' }, { evidence: named.map(sshEvidence) });
 }
 
 /** Essential facts, and whether they are there. */

@@ -20,6 +20,8 @@ export type Reach =
     }
   | { readonly kind: 'sudo-refused'; readonly text: string }
   /** It answered, but with something that is not a probe's answer (a login banner, truncated output, a forced command). */
+  /** Not probed: Lockstep's own commands occupied the member for the whole time limit. */
+  | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };
 
 export interface MemberObservation {

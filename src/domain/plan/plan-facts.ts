@@ -17,6 +17,17 @@ export function planFacts(observation: ClusterObservation, diagnosis: Diagnosis)
   ];
 }
 
+/** Empty for a plan of an older Lockstep, which stored them as text or not at all. */
+export function factsOf({ facts }: { readonly facts?: StoredFacts }): readonly PlanFact[] {
+  return isList(facts) ? facts : [];
+}
+
+export type StoredFacts = readonly PlanFact[] | Readonly<Record<string, string>>;
+
+function isList(facts: StoredFacts | undefined): facts is readonly PlanFact[] {
+  return Array.isArray(facts);
+}
+
 export interface ChangedFact {
   readonly was: PlanFact;
   readonly now: PlanFact;

@@ -3,7 +3,7 @@
  * stages one after the other. `lxd/compile` turns each step into the text that the member's shell runs; the digest covers that text.
  */
 import type { ClusterName, RunId } from '../base/ids.ts';
-import type { PlanFact } from '../says/plan-fact.ts';
+import type { StoredFacts } from './plan-facts.ts';
 import type { TakenOver } from './take-over.ts';
 import type { PlanStage } from './step.ts';
 import type { Baseline } from './baseline.ts';
@@ -35,7 +35,7 @@ export interface Plan extends PlanEffects {
   /** What LXD starts by itself when it becomes ready; null when it could not be read. */
   readonly starts: readonly MemberStarts[] | null;
   /** What it rests on, compared at the start of the run. Words or nothing in plans from before. */
-  readonly facts?: readonly PlanFact[] | Readonly<Record<string, string>>;
+  readonly facts?: StoredFacts;
 }
 
 export interface Alternative {

@@ -6,9 +6,8 @@ import { canonicalJson } from '../base/canonical.ts';
 import type { Diagnosis } from '../diagnose/types.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PlanStep } from '../plan/step.ts';
-import { changedFacts, planFacts } from '../plan/plan-facts.ts';
+import { changedFacts, factsOf, planFacts } from '../plan/plan-facts.ts';
 import type { ChangedSays } from '../says/changed.ts';
-import type { PlanFact } from '../says/plan-fact.ts';
 import type { Verbs } from '../plan/verb.ts';
 import type { Answer } from './answer.ts';
 import { planRecovery, type PlanInput } from './index.ts';
@@ -29,15 +28,6 @@ export function stillHolds(approved: Plan, input: PlanInput, verbs: Verbs): Hold
   if (changed !== undefined) return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBlur: false };
   const what = differenceTo(approved, planRecovery({ ...input, approved }, verbs));
   return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBlur: isRestless(diagnosis) };
-}
-
-/** Those that are kept in words are of an older Lockstep, whose plans are not begun. */
-function factsOf({ facts = [] }: Plan): readonly PlanFact[] {
-  return isList(facts) ? facts : [];
-}
-
-function isList(facts: NonNullable<Plan['facts']>): facts is readonly PlanFact[] {
-  return Array.isArray(facts);
 }
 
 function differenceTo(approved: Plan, answer: Answer): ChangedSays | null {

@@ -2,15 +2,33 @@
 import type { Plan } from '../plan/plan.ts';
 import type { StepKind } from '../plan/step.ts';
 import type { RunSays } from '../says/run.ts';
-import type { Run } from './run.ts';
+import type { Run, StepRecord } from './run.ts';
 import { type RunStep, stepsOf } from './steps.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 
-export function leftBy(run: Run): readonly RunSays[] {
+/** `isEnding`: the run can no longer be retried or aborted, so neither is suggested. */
+export function leftBy(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunSays[] {
   const steps = stepsOf(run);
   const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
-  return [...holdLeft(ofKind), ...healingLeft(run.plan, ofKind), ...splitLeft(run.plan, ofKind)];
+  return [
+    ...holdLeft(ofKind),
+    ...healingLeft(run.plan, ofKind),
+    ...splitLeft(run.plan, ofKind).map((says) => (isEnding ? { ...says, hasEnded: true } : says)),
+    ...storeLeftClosed(ofKind('tidy-upgrade').map(({ record }) => record)),
+  ];
+}
+
+/** An installation was sent, whatever its outcome, and not all are done: the members may have different versions. */
+export function isPartlyInstalled(run: Run): boolean {
+  const installing = stepsOf(run).filter(({ call }) => call.kind === 'install-staged');
+  return installing.some(wasSent) && !installing.every(isDone);
+}
+
+/** From the members' answers to `tidy-upgrade`. */
+export function storeLeftClosed(answers: readonly Pick<StepRecord, 'member' | 'note'>[]): readonly RunSays[] {
+  const closed = answers.filter(({ note }) => note?.code === 'answer' && note.values['store'] === 'closed');
+  return closed.length === 0 ? [] : [{ code: 'store-closed', members: closed.map(({ member }) => member) }];
 }
 
 /** A hold on refreshes. One that was sent and never answered for may be there or not. */
@@ -33,7 +51,7 @@ function healingLeft({ healingS }: Plan, ofKind: StepsOfKind): readonly RunSays[
 }
 
 /** Some members have the new LXD and others not: those wait for these, and a person decides which way all go. */
-function splitLeft({ cluster, rollback }: Plan, ofKind: StepsOfKind): readonly RunSays[] {
+function splitLeft({ cluster, rollback }: Plan, ofKind: StepsOfKind): readonly RunSays<'upgrade-split'>[] {
   const installing = ofKind('install-staged');
   const have = installing.filter(isDone).map(({ member }) => member);
   const lack = installing.filter((step) => !isDone(step)).map(({ member }) => member);

@@ -5,6 +5,7 @@
  * `failed` is an end: Lockstep stopped before it changed anything on a member. Past the first change a run pauses instead,
  * since a person has to decide. A run that is taken up again after a crash goes from `running` to `running`. `accepted` is the end where a
  * person's word stands for what Lockstep did not see: only what it saw itself is a success, so no pause leads straight to one.
+ * A run that has changed nothing and is not admitted ends as `stale`. A refused resume goes from `paused` to `paused`, with its reason.
  * `rolled-back` is set by the end of another run, which undid this one.
  */
 import { err, ok, type Result } from '../base/result.ts';
@@ -12,10 +13,10 @@ import { RUN_STATES, type RunState, type StepState } from './run.ts';
 
 export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = {
   drafted: ['awaiting-approval'],
-  'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted'],
+  'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted', 'stale'],
   approved: ['running', 'stale', 'expired', 'aborted'],
-  running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted'],
-  paused: ['running', 'accepted', 'aborted'],
+  running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted', 'stale'],
+  paused: ['running', 'paused', 'accepted', 'aborted', 'stale'],
   succeeded: ['rolled-back'],
   accepted: ['rolled-back'],
   failed: [],
@@ -49,7 +50,7 @@ export function transitionStep(from: StepState, to: StepState): Result<StepState
   return STEP_TRANSITIONS[from].includes(to) ? ok(to) : err({ from, to });
 }
 
-/** States from which `to` may be entered: what a guarded change in the store asks for. */
+/** States from which `to` may be entered. */
 export function statesBefore(to: RunState): readonly RunState[] {
   return RUN_STATES.filter((from) => RUN_TRANSITIONS[from].includes(to));
 }

@@ -143,3 +143,8 @@ export function takesVerdict(run: Judged, { verdict, step, member }: VerdictQues
     state === 'done' || tidying?.some((one) => one.id === id) === true;
   return verdict === 'retry' || open.length > 0 || run.steps.every(isSeen);
 }
+
+/** The next step for a paused run. `done` is offered only if there is something that a person could have seen to be done. */
+export function nextVerdict(run: Run): RunSays<'decide'> {
+  return { code: 'decide', run: run.id, canBeDone: takesVerdict(run, { verdict: 'done', step: null, member: null }) };
+}

@@ -19,7 +19,7 @@ export type AccessSays =
   | { readonly of: 'window'; readonly cluster: ClusterName; readonly window: ChangeWindow };
 
 /** Why an approval that was given counts for nothing now. */
-export type LapsedWhy = 'same-person' | 'requester' | 'console' | 'no-approver' | 'not-for-glass';
+export type LapsedWhy = 'same-person' | 'requester' | 'console' | 'no-approver' | 'not-for-glass' | 'unconfirmed';
 
 export interface LapsedSays {
   /** Who gave it, as described. */

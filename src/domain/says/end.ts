@@ -22,6 +22,8 @@ type OfMember = { readonly member: MemberName } & (
         | 'old-process'
         | 'no-live-read'
         | 'restarts-unknown'
+        | 'changes-unknown'
+        | 'process-unknown'
         | 'restarted'
         | 'instances-unknown';
     }

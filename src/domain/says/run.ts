@@ -9,6 +9,7 @@ import type { Strategy } from '../strategies/index.ts';
 import type { CountSays } from './access.ts';
 import type { ChangedSays } from './changed.ts';
 import type { EndSays, StartedOn } from './end.ts';
+import type { MisfitSays } from './misfit.ts';
 import type { StepSays } from './step.ts';
 import type { WayCommand } from '../finding/way.ts';
 
@@ -43,6 +44,8 @@ interface Events {
     /** A person's reason for breaking the glass; null where nothing was broken. */
     readonly glass: string | null;
   };
+  /** Another approval of a paused run. `by`: the approver's identity; `glass`: as above. */
+  reapproved: { readonly run: RunId; readonly digest: string; readonly by: string; readonly glass: string | null };
   refused: {
     readonly run: RunId;
     readonly act: 'approve' | 'reject' | 'vouch';
@@ -70,7 +73,7 @@ interface Events {
   };
   starts: { readonly run: RunId; readonly strategy: Strategy; readonly stages: number };
   'taken-up': { readonly run: RunId; readonly open: number };
-  /** No steps: it is about the verification. */
+  /** No steps: none was open. */
   resumed: {
     readonly run: RunId;
     readonly by: string;
@@ -108,6 +111,14 @@ interface Reasons {
   'digest-differs': Alone;
   /** The plan is not the one for the cluster any more. */
   changed: { readonly changed: Exclude<ChangedSays, { readonly of: 'refused' }> };
+  /** The remaining steps do not fit the cluster. */
+  misfit: { readonly misfit: MisfitSays };
+  /** A resume was refused; nothing was sent. */
+  'not-resumed': { readonly why: readonly RunSays[] };
+  'needs-approval': Alone;
+  'ready-to-resume': Alone;
+  /** Weaker than `nothing-changed`, for a record that may be incomplete. */
+  'no-change-recorded': Alone;
   'other-version': { readonly did: 'drafted' | 'begun'; readonly by: string; readonly now: string };
   'not-configured': { readonly cluster: ClusterName };
   /** `problem`: of the store, in words; null where it was a fault. `wasRunning`: it had begun. */
@@ -119,14 +130,14 @@ interface Reasons {
   'approvals-lapsed': CountSays;
   'outside-window': { readonly cluster: ClusterName; readonly window: ChangeWindow };
   'often-stopped': { readonly times: number };
-  /** The members were its own until then, ms. */
+  /** Written up to 0.1.1: the members were its own until then, ms. */
   'long-down': { readonly until: number };
   /** A step that the member knows and this data directory does not. */
   'unknown-traces': StepKey;
   /** The data directory may be an earlier copy of itself; the problem in words. */
   'earlier-copy': { readonly problem: string };
   /** The data directory was put back from a copy. */
-  restored: { readonly was: 'running' | 'approved' };
+  restored: { readonly was: 'running' | 'approved' | 'paused' | 'awaiting-approval' };
   progress: {
     /** Titles of stages. */
     readonly done: readonly string[];
@@ -161,6 +172,8 @@ interface Markers {
   'marker-gone': { readonly members: readonly MemberName[] };
   'marker-left': { readonly run: RunId; readonly members: readonly MemberName[] };
   'taken-over': { readonly members: readonly MemberName[]; readonly wasApproved: boolean };
+  'lease-expired': { readonly until: number };
+  'lease-lost': Alone;
   'others-kept-out': { readonly until: number };
 }
 
@@ -176,7 +189,10 @@ interface Leftovers {
     readonly have: readonly MemberName[];
     readonly lack: readonly MemberName[];
     readonly revision: string | null;
+    readonly hasEnded?: boolean;
   };
+  /** The snap store was left closed on purpose, until its timer opens it. */
+  'store-closed': { readonly members: readonly MemberName[] };
   /** On these the store may be closed still. */
   'upgrade-left': { readonly members: readonly MemberName[] };
 }
@@ -206,6 +222,14 @@ interface Ends {
 interface Ways {
   /** A verdict on a paused run; null where it is not known whether `done` has anything to be about. */
   decide: { readonly run: RunId; readonly canBeDone: boolean | null };
+  /** The paused run waits for an approval. With `isLeaseLost` only new approvals count, and the change window applies. */
+  'approve-again': {
+    readonly run: RunId;
+    readonly isLeaseLost: boolean;
+    /** The retry that was refused, and is carried out once the run is approved. */
+    readonly retry: { readonly by: string; readonly step: string | null; readonly member: MemberName | null } | null;
+  };
+  'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };
   look: { readonly cluster: ClusterName };
   recover: { readonly cluster: ClusterName };
   /** As an older Lockstep wrote it. */

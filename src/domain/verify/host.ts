@@ -23,9 +23,10 @@ function checkLeftovers(member: MemberName, { leftovers }: MemberFacts): readonl
 }
 
 function checkChanges(question: EndQuestion, member: MemberName, { changes }: MemberFacts): readonly Unmet[] {
+  if (changes === null) return [{ code: 'changes-unknown', member, lasting: false }];
   const before = question.plan.baseline.changes.find((one) => one.member === member)?.ids ?? [];
   const refreshed = isRefreshed(question, member);
-  const since = (changes ?? []).filter(
+  const since = changes.filter(
     (change) => !before.includes(change.id) && !isOurs(change) && !(refreshed && isUndone(change)),
   );
   const moves = refreshed ? since.filter(({ summary }) => MOVES.test(summary)) : [];

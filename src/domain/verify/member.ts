@@ -37,8 +37,9 @@ function checkProcess({ question, target, facts }: Subject): readonly Unmet[] {
   );
   const before = question.history.start.pids[member] ?? null;
   const now = facts.process?.pid ?? null;
-  if (!starts || before === null || now !== before) return [];
-  return [{ code: 'old-process', member, lasting: true }];
+  if (!starts || before === null) return [];
+  if (now === null) return [{ code: 'process-unknown', member, lasting: false }];
+  return now === before ? [{ code: 'old-process', member, lasting: true }] : [];
 }
 
 /** Its own read through the database, not somebody else's. */

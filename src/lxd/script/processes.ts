@@ -14,7 +14,8 @@ export const OWN_PROCESSES = `own_processes() {
 
 /**
  * `is_lxd EXE`: that link is a binary of the lxd snap, of a revision that is kept or of one that is gone.
- * `daemons`: pids of LXD daemons. Their children (`lxd fork…`, monitors) run the same binary; the log file's argument tells.
+ * `daemons`: pids of LXD daemons. Their children (`lxd fork…`, monitors) run the same binary; the log file's argument tells. Fails if
+ * the process table could not be searched. grep exits with 2 when a process ends meanwhile, which is no failure.
  */
 export const DAEMONS = `is_lxd() {
   for binary in "$S"/*/sbin/lxd "$S"/*/bin/lxd "$C/lxd.debug"; do [ "$1" -ef "$binary" ] && return 0; done
@@ -23,8 +24,10 @@ export const DAEMONS = `is_lxd() {
 }
 daemons() {
   own_processes
-  for entry in $(cd "$P" && timeout 5 grep -lsazE '^--logfile(=|$)' $own); do
-    is_lxd "$P/\${entry%/cmdline}/exe" && printf '%s ' "\${entry%/cmdline}"
+  found=$(cd "$P" || exit 3; timeout 5 grep -lsazE '^--logfile(=|$)' $own)
+  [ $? -le 2 ] || return 1
+  for entry in $found; do
+    if is_lxd "$P/\${entry%/cmdline}/exe"; then printf '%s ' "\${entry%/cmdline}"; fi
   done
 }
 `;

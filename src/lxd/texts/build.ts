@@ -30,7 +30,8 @@ first_line() { line=; [ -f "$1" ] && { IFS= read -r line <"$1" || :; }; printf '
 
 /** Sorted by what needs what; a body names those that it uses. */
 const LIBRARY = {
-  processes: OWN_PROCESSES + DAEMONS,
+  processes: `${OWN_PROCESSES}${DAEMONS}no_daemon() { left=$(daemons) || failed reason=processes; [ -z "$left" ]; }
+`,
   state: `active_state() {
   shown=$(timeout -k 1 5 systemctl show ${UNIT} --property=ActiveState) || return 1
   state=
@@ -50,13 +51,19 @@ lxcfs_pid() {
   if [ -e "$P/$pid" ]; then echo "$pid"; else echo none; fi
 }
 `,
-  ready: `is_ready() { active_state && [ "$state" = active ] && answers_ready; }
-answers_ready() {
+  /** `ask_ready` exits with 0 for ready, 1 for known not to be, 2 for unknown: an overloaded LXD that serves also misses a time limit. */
+  ready: `is_ready() { active_state && [ "$state" = active ] && ask_ready; }
+is_not_ready() { active_state && { [ "$state" != active ] || answers_not_ready; }; }
+answers_not_ready() { ask_ready; [ $? = 1 ]; }
+ask_ready() {
   if command -v curl >/dev/null; then
-    [ "$(timeout -k 1 3 curl -q -s -o /dev/null -m 2 -w '%{http_code}' --unix-socket "$U" http://lxd/internal/ready)" = 200 ]
+    answer=$(timeout -k 1 3 curl -q -s -o /dev/null -m 2 -w '%{http_code}' --unix-socket "$U" http://lxd/internal/ready)
+    case $?:$answer in 0:200) return 0 ;; 0:503|7:*|52:*|55:*|56:*) return 1 ;; esac
   else
     timeout -k 1 5 lxd waitready --timeout 1 >/dev/null 2>&1
+    case $? in 0) return 0 ;; 1) return 1 ;; esac
   fi
+  return 2
 }
 `,
   units: `each_of() {

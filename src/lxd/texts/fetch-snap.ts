@@ -61,7 +61,8 @@ export const FETCH_SNAP = `${BY_SNAP}${BY_SNAPD}fetch() {
     return
   fi
   how=by_snap tries=0
-  if [ -n "$(timeout -k 1 15 snap get system proxy 2>/dev/null)" ]; then
+  proxy=$(timeout -k 1 15 snap get system proxy 2>&1) || case $proxy in *'configuration option'*) proxy= ;; *) failed reason=snapd ;; esac
+  if [ -n "$proxy" ]; then
     how=by_snapd
     command -v curl >/dev/null || refused reason=no-curl
   fi

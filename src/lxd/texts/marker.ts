@@ -24,6 +24,8 @@ export interface MarkerClaim extends MarkerOwner {
   readonly lifeS: number;
   /** A run of the same installation that is known to have ended: its marker gives way before its deadline. */
   readonly replaces: RunId | null;
+  /** Only extend the run's own unexpired marker. Refused as `marker-gone` if there is none. */
+  readonly renewOnly?: boolean;
   /** Runs of other installations that a person decided to take over from: their markers give way before their deadlines. */
   readonly outranks?: readonly MarkerOwner[];
   /** For whoever may have to take over from this run. */
@@ -106,6 +108,10 @@ function plannedLine({ run, planned }: MarkerClaim): string {
   return `echo ${run} ${planned.strategy} ${healing} >"$folder/planned" || :\n  `;
 }
 
+/** An unexpired marker of another run passes this line, and is then reported with its holder. */
+const RENEW_ONLY = `[ "$there" = damaged ] || { [ "$there" = yes ] && [ "$until" -gt "$now" ]; } || refused reason=marker-gone
+  `;
+
 /** Placed, renewed when it is this run's own, taken over when its deadline has passed; refused as `foreign` otherwise. */
 export function takeMarkerText(claim: MarkerClaim): string {
   const life = wholeNumber(claim.lifeS, 60, LONGEST_MARKER_S);
@@ -119,7 +125,7 @@ mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
 {
   flock -w 8 9 || failed reason=locked
   holds
-  deadline=$((now + ${life})) begun=$now
+  ${claim.renewOnly === true ? RENEW_ONLY : ''}deadline=$((now + ${life})) begun=$now
   case $there in
     no) how=placed ;;
     damaged) foreign reason=unreadable ;;
@@ -200,15 +206,22 @@ finish_done since=$since now=$now planned=$planned healing=$healing backup=$back
   });
 }
 
+export interface GuardedStep {
+  readonly kind: string;
+  /** Undoing the run's own preparations is allowed after the deadline, as long as nobody else has taken the member. */
+  readonly isCleanup: boolean;
+}
+
 /**
  * Goes before the text of a step, in the same shell: nothing of the step runs unless the member is still this run's. `kind` is the
  * step's, so that the refusal reads like one of its own.
  */
-export function guardText({ installation, run }: MarkerOwner, kind: string): string {
+export function guardText({ installation, run }: MarkerOwner, { kind, isCleanup }: GuardedStep): string {
   if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('not an owner');
-  return `R=\${LOCKSTEP_ROOT:-} inst= holder=
-[ -f "$R/var/snap/lxd/common/lockstep/marker" ] && read -r _ _ inst holder _ <"$R/var/snap/lxd/common/lockstep/marker"
-if [ "$inst $holder" != '${installation} ${run}' ]; then
+  const expired = isCleanup ? '' : ` || ! [ "$until" -gt "$(date +%s)" ] 2>/dev/null`;
+  return `R=\${LOCKSTEP_ROOT:-} inst= holder= until=
+[ -f "$R/var/snap/lxd/common/lockstep/marker" ] && read -r _ _ inst holder until _ <"$R/var/snap/lxd/common/lockstep/marker"
+if [ "$inst $holder" != '${installation} ${run}' ]${expired}; then
   echo 'lockstep-result ${kind} status=refused reason=taken-over'
   exit ${String(EXIT_CODES.refused)}
 fi

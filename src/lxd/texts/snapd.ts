@@ -36,10 +36,12 @@ TABLE
 /**
  * `find_session` leaves in `session` the first process that snapd counts as a running app of the snap, as snapd finds it (snapd,
  * sandbox/cgroup/scanning.go): by the name of its scope, and not in a container. Of its command line only the verb is shown: the rest
- * may hold a password.
+ * may hold a password. Exits with 1 if there is none, and with 2 if the process table could not be searched.
  */
 export const FIND_SESSION = `find_session() {
   session=
+  found=$(cd "$P" || exit 3; timeout 5 grep -HsE 'snap\\.lxd\\.[^/]*\\.scope' [0-9]*/cgroup)
+  [ $? -le 2 ] || return 2
   while IFS= read -r line; do
     case $line in ''|*:/lxc.payload*|*:/machine.slice*|*:/docker*) continue ;; esac
     pid=\${line%%/*} client= verb=
@@ -53,7 +55,7 @@ export const FIND_SESSION = `find_session() {
     session=" command=$verb pid=$pid user=$(stat -c %U "$P/$pid" || echo unknown)"
     return 0
   done <<FOUND
-$(cd "$P" && timeout 5 grep -HsE 'snap\\.lxd\\.[^/]*\\.scope' [0-9]*/cgroup)
+$found
 FOUND
   return 1
 }

@@ -14,7 +14,7 @@ export const STOPPED_FOR_GOOD_LOOK: Body = {
 
 function stoppedLook(before: string): string {
   return `active_state || finish 0 unknown reason=systemctl
-left=$(daemons)
+left=$(daemons) || finish 0 unknown reason=processes
 case $state in
   inactive|failed)
     ${before}[ -z "$left" ] && finish_done state=$state ;;

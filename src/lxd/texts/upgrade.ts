@@ -10,11 +10,17 @@ const STORE_S = 1800;
 const TIMER = `systemd-run --unit=lockstep-store --collect --quiet --on-active=${String(STORE_S)} snap unset system store.access`;
 
 /**
+ * Goes before the text of `tidy-upgrade` if only some members have the new LXD. A member cannot see that itself: the rows are still equal
+ * for a while after an installation, until the new LXD has written its own.
+ */
+export const KEEP_STORE_CLOSED = 'export LOCKSTEP_KEEP_STORE_CLOSED=yes\n';
+
+/**
  * `remembered` leaves what was written down before the first change: `old_store` (`ours` or `closed`), `old_channel`, `old_cohort`, and the
  * number of `old_instances`. It fails where nothing was. `store_state` leaves `open`, `offline`, or another word in `store`.
  *
- * `open_store` leaves a member that serves beside one with a higher LXD to the timer: with an open store it would refresh itself within a
- * minute, before anybody could take the other one back.
+ * `open_store` opens the store only on proof that this member will not refresh itself, which LXD does within a minute if another member
+ * is ahead. Otherwise the store stays closed, its timer starts again, and `store_note` says so.
  */
 export const UPGRADE = `G="${UPGRADE_FOLDER}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap"
 remembered() {
@@ -27,7 +33,7 @@ remembered() {
       cohort) old_cohort=$value ;;
       instances) old_instances=$value ;;
     esac
-  done <"$notes_file"
+  done <"$notes_file" || failed reason=notes
 }
 store_state() {
   store=$(timeout -k 1 15 snap get system store.access 2>&1) || case $store in *'configuration option'*) store=open ;; *) return 1 ;; esac
@@ -36,20 +42,29 @@ stop_timer() {
   timeout -k 1 20 systemctl stop lockstep-store.timer 2>/dev/null
   case $? in 0|5) ;; *) return 1 ;; esac
 }
+restart_timer() { stop_timer && timeout -k 1 20 ${TIMER}; }
 close_store() {
   [ "$old_store" = ours ] || return 0
-  stop_timer && timeout -k 1 20 ${TIMER} && timeout -k 1 30 snap set system store.access=offline && return
-  timeout -k 1 30 snap unset system store.access
-  return 1
+  restart_timer && timeout -k 1 30 snap set system store.access=offline
 }
-is_split() {
-  is_ready || return 1
-  count_in nodes 'api_extensions < (SELECT MAX(api_extensions) FROM nodes) OR schema < (SELECT MAX(schema) FROM nodes)' && [ "$number" != 0 ]
+rows_agree() {
+  for _ in 1 2 3; do
+    if is_ready && count_in nodes 'api_extensions < (SELECT MAX(api_extensions) FROM nodes) OR schema < (SELECT MAX(schema) FROM nodes)'; then
+      [ "$number" = 0 ]
+      return
+    fi
+    sleep 1
+  done
+  return 1
 }
 open_store() {
   [ "$old_store" = ours ] || return 0
-  ! is_split || return 0
-  timeout -k 1 30 snap unset system store.access && stop_timer
+  if [ -z "\${LOCKSTEP_KEEP_STORE_CLOSED:-}" ] && rows_agree; then
+    timeout -k 1 30 snap unset system store.access && stop_timer
+  elif ! store_state || [ "$store" = offline ]; then
+    store_note=store=closed
+    restart_timer
+  fi
 }
 `;
 
@@ -67,8 +82,10 @@ TABLE
 /** `count_instances` leaves how many are `running`: those of this host, not of an LXD in a container. */
 export const COUNT_INSTANCES = `count_instances() {
   own_processes
-  running=$(cd "$P" && grep -lsazE '^\\[lxc monitor\\] |/common/lxd/(logs|run)/[^/]{1,200}/qemu\\.pid$' $own | wc -l)
-  running=$((running))
+  found=$(cd "$P" || exit 3; grep -lsazE '^\\[lxc monitor\\] |/common/lxd/(logs|run)/[^/]{1,200}/qemu\\.pid$' $own)
+  [ $? -le 2 ] || failed reason=processes
+  running=0
+  for _ in $found; do running=$((running + 1)); done
 }
 `;
 
@@ -91,7 +108,7 @@ export const ANSWERS = `answers() {
  * that does not become ready can't end: then the cohort, which the installation has ended, is `left` as it is.
  */
 export const TIDY_UP = `tidy_up() {
-  left=
+  left= store_note=
   if remembered; then
     open_store || failed reason=store
     end=$(($(date +%s) + $1))

@@ -31,6 +31,7 @@ end=$(($(date +%s) + ${waitText(waitS)}))
 while :; do
   why=
   if find_session; then why="session$session"
+  elif [ $? = 2 ]; then why=processes
   elif ! snap_state; then why=snapd
   elif [ -n "$change" ]; then why="change-in-progress change=$change"
   elif ! timeout -k 1 50 snap refresh --list >/dev/null; then why=store

@@ -14,12 +14,15 @@ export const awaitPatchConsumed: Verb<Call> = {
   look,
 };
 
+/** A serving LXD never reads the file. It can be up because an earlier patch took effect late; a later step removes the file. */
 function text({ waitS }: Call): Body {
   return {
-    uses: [],
+    uses: ['state', 'ready'],
     body: `[ -d "$D" ] && [ -x "$D" ] || failed reason=no-database
-end=$(($(date +%s) + ${waitText(waitS)}))
+end=$(($(date +%s) + ${waitText(waitS)})) rounds=0
 while [ -e "$D/patch.global.sql" ]; do
+  rounds=$((rounds + 1))
+  [ $((rounds % 50)) = 0 ] && is_ready && [ -e "$D/patch.global.sql" ] && finish_done file=unread
   [ "$(date +%s)" -lt "$end" ] || waiting reason=still-there
   sleep 0.1
 done

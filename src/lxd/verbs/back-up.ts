@@ -49,7 +49,7 @@ function keepOutside(run: RunId): string {
 
 const STOPPED_ONLY = `active_state || failed reason=systemctl
 case $state in inactive|failed) ;; *) refused reason=running state=$state ;; esac
-[ -z "$(daemons)" ] || refused reason=process
+no_daemon || refused reason=process
 `;
 
 function text({ run, consistent }: Call): Body {
@@ -79,7 +79,8 @@ while [ "$tries" -lt ${consistent ? String(TRIES) : '1'} ]; do
   [ "$code" -le 1 ] || { rm -f "$draft"; failed reason=tar code=$code; }
   sleep 0.5
 done
-${consistent ? `[ "$same" = yes ] || { rm -f "$draft"; failed reason=changing tries=$tries; }\n` : ''}files=$(tar -tzf "$draft" | wc -l)
+${consistent ? `[ "$same" = yes ] || { rm -f "$draft"; failed reason=changing tries=$tries; }\n` : ''}names=$(tar -tzf "$draft") || { rm -f "$draft"; failed reason=verify; }
+files=$(printf '%s\\n' "$names" | wc -l)
 [ "$files" -gt 1 ] || { rm -f "$draft"; failed reason=archive; }
 sum=$(sha256sum "$draft") || failed reason=sha256
 printf '%s\\n' "$before" >"$folder/database.listing" || failed reason=write

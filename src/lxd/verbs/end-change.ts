@@ -32,18 +32,18 @@ function text({ revision, waitS }: Call): Body {
     body: `${snapState(revision)}snap_state || failed reason=snapd
 [ -z "$change" ] && already revision=$revision
 end=$(($(date +%s) + ${waitText(waitS)})) stopped= deaf= since=
-daemon_pid && ! answers_ready && deaf=$pid
 end_deaf() {
   active_state && [ "$state" = deactivating ] || { since=; return; }
   now=$(date +%s)
   [ -n "$since" ] || since=$now
   [ $((now - since)) -ge ${String(HEARS_S)} ] || return
-  daemon_pid && [ "$pid" = "$deaf" ] && ! answers_ready && signal KILL "$pid"
-  deaf=
+  daemon_pid && [ "$pid" = "$deaf" ] || { deaf=; return; }
+  answers_not_ready && signal KILL "$pid" && deaf=
 }
 while :; do
   [ -z "$deaf" ] || end_deaf
   if [ -z "$stopped" ]; then
+    [ -n "$deaf" ] || { daemon_pid && answers_not_ready && deaf=$pid; }
     case $(timeout -k 1 5 systemctl show ${ACTIVATION} --property=ActiveState) in
       ActiveState=activating) timeout -k 1 30 systemctl stop ${ACTIVATION} || failed reason=systemctl-stop; stopped=yes ;;
     esac

@@ -15,6 +15,7 @@ export const holdRefreshes: Verb<Call> = {
   look,
 };
 
+/** The mark stays while it is unknown whether the hold was set: without it, our hold would pass for somebody else's. */
 function text(): Body {
   return {
     uses: [],
@@ -23,8 +24,10 @@ function text(): Body {
   0) if [ -e "$mark" ]; then already own=yes; else already own=no; fi ;;
 esac
 mkdir -p "$C/lockstep" && : >"$mark" || failed reason=mark
-timeout -k 1 60 snap refresh --hold lxd || { rm -f "$mark"; failed reason=snap-refresh-hold; }
-is_held || { rm -f "$mark"; failed reason=not-held; }
+why=not-held
+timeout -k 1 60 snap refresh --hold lxd || why=snap-refresh-hold
+is_held
+case $? in 1) rm -f "$mark"; failed reason=$why ;; 2) failed reason=snap-list ;; esac
 finish_done own=yes
 `,
   };

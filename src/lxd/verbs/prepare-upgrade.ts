@@ -42,7 +42,10 @@ function text(call: Call): Body {
 snap_state && follows || failed reason=snapd
 if ! remembered; then
   store_state || failed reason=snapd
-  [ "$store" != offline ] || timeout -k 1 10 systemctl is-active lockstep-store.timer >/dev/null || old_store=closed
+  if [ "$store" = offline ]; then
+    timeout -k 1 10 systemctl is-active lockstep-store.timer >/dev/null
+    case $? in 0) ;; 3|4) old_store=closed ;; *) failed reason=systemctl ;; esac
+  fi
   case ,$notes, in *,in-cohort,*) old_cohort=yes ;; esac
   old_channel=$channel
 fi

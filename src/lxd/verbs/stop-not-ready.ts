@@ -21,6 +21,8 @@ export const stopNotReady: Verb<Call> = {
 };
 
 const KILL_MS = 120_000;
+/** A starting daemon accepts requests and lets them hang. One that does so after this many seconds may be serving under load. */
+const YOUNG_S = 30;
 
 /**
  * The daemon stands still (SIGSTOP) from before the word is written until the unit is down, and only then it is killed. One that ends
@@ -28,7 +30,7 @@ const KILL_MS = 120_000;
  * it then takes the stop for the host's shutdown. The script is believed to have read the word when `systemctl stop` comes back, or
  * when systemd has gone on to signals, as it does where the daemon belongs to the unit's control group. The word in the file of a
  * daemon that lives is ours, from a sending that was cut off; so is a daemon that still stands with its unit down, if its pid was
- * noted.
+ * noted. Any other daemon is killed only if it has just started, says that it is not ready, or refuses the connection.
  */
 function text(): Body {
   return {
@@ -38,13 +40,12 @@ gone() { signal KILL "$1"; tries=250; while [ -e "$P/$1" ] && [ "$tries" -gt 0 ]
 active_state || failed reason=systemctl
 case $state in
   inactive|failed)
-    left=$(daemons)
-    if [ -n "$left" ]; then
+    if ! no_daemon; then
       noted=$(first_line "$standing")
-      [ "$left" = "$noted " ] && ! answers_ready || refused reason=orphan-daemon
+      [ "$left" = "$noted " ] && ! ask_ready || refused reason=orphan-daemon
       stop_activation || failed reason=sockets
       gone "$noted"
-      [ -z "$(daemons)" ] || failed reason=process
+      no_daemon || failed reason=process
       rm -f "$standing"
       finish_done killed=1 state=$state lxcfs=$(lxcfs_pid)
     fi
@@ -52,12 +53,13 @@ case $state in
     already state=$state ;;
 esac
 grep -q crashed "$S/current/commands/daemon.stop" || refused reason=stop-script
-[ "$state" = active ] && answers_ready && refused reason=serving
+[ "$state" = active ] && ask_ready && refused reason=serving
 before=$(lxcfs_pid)
 stop_activation || failed reason=sockets
 mkdir -p "$C/lockstep" || failed reason=folder
 end=$(($(date +%s) + 90)) killed=0 target=
 may_end() { case $(first_line "$C/state") in ''|crashed) ;; *) return 1 ;; esac; }
+is_young() { born=$(stat -c %Y "$C/lxd.pid") && [ $(($(date +%s) - born)) -lt ${String(YOUNG_S)} ]; }
 go_on() { [ -z "$target" ] || signal CONT "$target"; }
 trap 'go_on; exit 1' HUP INT TERM
 has_read() {
@@ -72,8 +74,13 @@ has_read() {
 while :; do
   case $state in inactive|failed) break ;; esac
   if daemon_pid && may_end; then
-    answers_ready && refused reason=became-ready killed=$killed
-    if daemon_pid && may_end && echo "$pid" >"$standing" && signal STOP "$pid" 2>/dev/null; then
+    asked=$pid
+    ask_ready
+    ready=$?
+    [ "$ready" != 0 ] || refused reason=became-ready killed=$killed
+    if [ "$ready" != 1 ] && [ "$asked" != "$(first_line "$standing")" ] && ! is_young; then
+      sleep 0.1
+    elif daemon_pid && may_end && echo "$pid" >"$standing" && signal STOP "$pid" 2>/dev/null; then
       target=$pid
       if daemon_pid && [ "$pid" = "$target" ] && may_end; then
         echo crashed >"$C/state" || { go_on; failed reason=state-file; }
@@ -91,7 +98,7 @@ while :; do
   active_state || state=unknown
   [ "$(date +%s)" -lt "$end" ] || waiting reason=still-active state=$state killed=$killed
 done
-[ -z "$(daemons)" ] || failed reason=process
+no_daemon || failed reason=process
 rm -f "$standing"
 after=$(lxcfs_pid)
 [ "$before" = none ] || [ "$after" != none ] || failed reason=lxcfs before=$before after=$after

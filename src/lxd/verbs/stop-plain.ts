@@ -19,7 +19,7 @@ function text({ waitS }: Call): Body {
   return {
     uses: ['processes', 'state'],
     body: `active_state || failed reason=systemctl
-[ "$state" = inactive ] && [ -z "$(daemons)" ] && already
+[ "$state" = inactive ] && no_daemon && already
 timeout -k 5 ${waitText(waitS)} snap stop lxd
 code=$?
 case $code in
@@ -29,7 +29,7 @@ case $code in
 esac
 active_state || failed reason=systemctl
 case $state in inactive|failed) ;; *) failed reason=unit state=$state ;; esac
-[ -z "$(daemons)" ] || failed reason=process
+no_daemon || failed reason=process
 finish_done
 `,
   };

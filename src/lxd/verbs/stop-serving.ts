@@ -28,7 +28,7 @@ function text({ waitS }: Call): Body {
 active_state || failed reason=systemctl
 case $state in
   inactive|failed)
-    [ -z "$(daemons)" ] || refused reason=orphan-daemon
+    no_daemon || refused reason=orphan-daemon
     stop_activation || failed reason=sockets
     rm -f "$sent"
     already ;;
@@ -37,7 +37,7 @@ before=$(lxcfs_pid)
 daemon_pid || refused reason=pid state=$state
 serving=$pid
 if [ "$(first_line "$sent")" != "$serving" ]; then
-  [ "$state" = active ] && answers_ready || refused reason=not-ready state=$state
+  [ "$state" = active ] && ask_ready || refused reason=not-ready state=$state
   stop_activation || failed reason=sockets
   is_ready && daemon_pid && [ "$pid" = "$serving" ] || refused reason=not-ready-any-more
   mkdir -p "$C/lockstep" && echo "$serving" >"$sent" || failed reason=mark

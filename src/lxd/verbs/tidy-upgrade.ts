@@ -1,6 +1,6 @@
 /**
  * What an upgrade has changed beside LXD, put back: at its end, and where it came to none. The member's own revision tells which of both it
- * is: the channel stays the new one only where the new LXD is. The store is opened first, whatever becomes of the rest.
+ * is: the channel stays the new one only where the new LXD is. The store comes first, whatever becomes of the rest.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { snapState } from '../texts/snapd.ts';
@@ -31,7 +31,7 @@ function text({ revision, waitS }: Call): Body {
   [ -d "$G" ] || already
   tidy_up ${waitText(waitS)}
   rm -rf "$G" || failed reason=remove
-  finish_done \${left# }
+  finish_done \${left# } $store_note
 } 9<"$G"
 [ -d "$G" ] || already
 failed reason=remove

@@ -88,7 +88,8 @@ function healingStatement({ healingS }: PatchParams): string | null {
 function look({ run }: Call): Body {
   return {
     uses: ['patch'],
-    body: `${patchFile(run)}own_patch && finish_done file=there
+    body: `${patchFile(run)}[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
+own_patch && finish_done file=there
 some_patch && finish 0 not-done file=foreign
 last=
 [ -f "$notes/patch.log" ] && while read -r word _; do last=$word; done <"$notes/patch.log"

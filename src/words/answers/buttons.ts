@@ -12,7 +12,10 @@ export function draftAgainLabel(): string {
   return 'Draft the new plan';
 }
 
-export function approveConfirm({ id, strategy, cluster, plan }: Run): Confirm {
+export function approveConfirm({ id, strategy, cluster, plan, state }: Run): Confirm {
+  if (state === 'paused') {
+    return { title: `Approve ${id} again?`, text: `This allows the remaining steps of ${strategy} on ${cluster}.` };
+  }
   const when = plan.startsAt === undefined ? 'at once' : `at ${momentWords(plan.startsAt)}`;
   return { title: `Approve ${id}?`, text: `It runs ${strategy} on ${cluster} ${when}.` };
 }

@@ -13,6 +13,10 @@ export function startsWords(run: RunId, at: number | null): string {
   return `Approved ${run}; it starts${at === null ? '' : ` at ${momentWords(at)}`}.`;
 }
 
+export function reapprovedWords(run: RunId, { resumes }: { readonly resumes: boolean }): string {
+  return `Approved ${run}; ${resumes ? 'it is checked again and resumed' : 'an operator can resume it now'}.`;
+}
+
 export function rejectedWords(run: RunId): string {
   return `Rejected ${run}.`;
 }
@@ -20,7 +24,7 @@ export function rejectedWords(run: RunId): string {
 /** Why nothing is to be decided about it. */
 export function undecidableWords({ id, state }: Pick<Run, 'id' | 'state'>): string {
   if (state === 'expired') return `${id} expired: nobody approved it in time.`;
-  if (state === 'stale') return `${id} is stale: the facts that it rested on have changed.`;
+  if (state === 'stale') return `${id} is stale and cannot run any more.`;
   return `${id} is ${state}: there is nothing to decide.`;
 }
 

@@ -22,6 +22,8 @@ export function reachFaultWords({ name, ssh }: ClusterConfig, member: Member, re
       return `Put the public key of Lockstep into authorized_keys of ${ssh.user} on ${member.member}.`;
     case 'sudo-refused':
       return `Let ${ssh.user} run sudo -n on ${member.member} (deploy/sudoers), or set ssh.user to root and sudo to false.`;
+    case 'busy':
+      return `Lockstep is running a step on ${member.member}. Run doctor again when it has finished.`;
     case 'garbled':
       return `${member.member} answered with something else than the probe's answer: look for a login banner or a forced command.`;
     default:

@@ -1,5 +1,6 @@
 /** What is answered where a timeline can't be shown as it was asked for. */
 import type { IncidentId } from '../../domain/base/ids.ts';
+import type { Advice } from '../advice.ts';
 
 /** `why`: as it was drawn in vain; null where nothing draws here. */
 export function noPictureWords(why: string | null): string {
@@ -9,4 +10,11 @@ export function noPictureWords(why: string | null): string {
 /** What can be typed behind the timeline of an incident that goes on. */
 export function noteNext(incident: IncidentId): string {
   return `incident note ${incident} <text>`;
+}
+
+export function perhapsArchived(id: string): Advice {
+  return {
+    text: 'It may have been archived with the older part of the timeline.',
+    next: `On Lockstep's host, with a file from archive/ in its data directory: lockstep archive FILE ${id}`,
+  };
 }

@@ -5,6 +5,7 @@ import type { MemberName } from '../../domain/base/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { gapOf } from '../../domain/run/gap.ts';
 import type { Run, StepRecord, StepState } from '../../domain/run/run.ts';
+import type { RunSays } from '../../domain/says/run.ts';
 import { stageTitle } from '../plans/stages.ts';
 import { lowered, listAll } from '../grammar.ts';
 import { waitsWords } from './plan.ts';
@@ -41,12 +42,36 @@ export function headOf(run: Run): string {
     case 'superseded':
       return `the ${act} gave way to a newer plan`;
     case 'stale':
-      return run.explanation?.some((says) => says.code === 'start-missed') === true
-        ? 'not started, Lockstep was off at that time'
-        : 'not started, the cluster changed after the approval';
+      return `${run.startedAt === null ? 'not started' : 'not continued'}, ${staleWords(run)}`;
     default:
       return assertNever(run.state);
   }
+}
+
+const STALE_REASONS: Readonly<Partial<Record<RunSays['code'], string>>> = {
+  'start-missed': 'Lockstep was off at that time',
+  'approvals-lapsed': 'its approval no longer counts',
+  'approval-expired': 'its approval expired',
+  'outside-window': 'the change window does not allow it',
+  'other-version': 'Lockstep was updated after the approval',
+  'digest-differs': 'the stored plan is not the approved one',
+  'not-configured': 'the cluster is no longer configured',
+  'worker-lost': 'Lockstep had an error',
+  restored: 'Lockstep was restored from a backup',
+  'earlier-copy': 'Lockstep’s data may be an earlier copy',
+  'unknown-traces': 'Lockstep’s data is an earlier copy',
+  'held-by': 'another Lockstep is working on the cluster',
+  'no-marker': 'its lease could not be acquired',
+  'not-marked': 'its lease could not be acquired',
+  silent: 'a member did not answer',
+  'lease-expired': 'its lease expired',
+  'lease-lost': 'its lease was lost',
+  'marker-gone': 'its lease was lost',
+};
+
+function staleWords({ explanation }: Run): string {
+  const code = explanation?.[0]?.code;
+  return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
 }
 
 function doneWords({ upgrade, givenUp }: Plan): string {

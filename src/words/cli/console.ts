@@ -59,6 +59,10 @@ export const OPENING_FAULTS = {
     text: `The rehearsal can’t be started: ${reason}.`,
     next: 'Name your own clusters: lockstep console --config clusters.yaml',
   }),
+  realData: (dataDir: string, clusters: readonly string[], command: string): Advice => ({
+    text: `${dataDir} holds the data of real clusters (${clusters.join(', ')}). Without --config the console is a simulation, which does not open it.`,
+    next: command,
+  }),
   noScenario: (typed: string, near: string | null): Advice => ({
     text: `There is no rehearsal scenario ${JSON.stringify(typed)}.${didYouMean(near)}`,
     next: '"lockstep help rehearsal" lists them.',
@@ -97,4 +101,8 @@ export function clustersNote(clusters: readonly string[]): string {
 
 export function rehearsalNote(scenario: string): string {
   return `This is the rehearsal "${scenario}", not production. Others: start again with --scenario NAME; "lockstep help rehearsal" lists them.`;
+}
+
+export function simulationWords(command: string): string {
+  return `This is a simulation, not your configured clusters. To open those: ${command}`;
 }

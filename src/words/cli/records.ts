@@ -51,6 +51,8 @@ export function archiveMissingWords({ sequence, hash }: Head, folder: string): s
 
 const UNREADABLE: Readonly<Record<string, string>> = {
   foreign: 'it is no archive of Lockstep',
+  'long-line': 'it has a line of more than 64 MiB',
+  malformed: 'a record in it is incomplete',
   later: 'a later Lockstep wrote it',
 };
 
@@ -59,8 +61,11 @@ export function badArchiveWords(
   path: string,
   read:
     | { readonly kind: 'changed'; readonly sequence: number }
+    | { readonly kind: 'other-file' }
     | { readonly kind: 'unreadable'; readonly reason: string },
 ): string {
+  if (read.kind === 'other-file')
+    return `${path} is not what was archived: its SHA-256 is not the one recorded in the timeline.`;
   return read.kind === 'changed'
     ? `${path} is not what was archived: entry ${read.sequence} was changed, or is missing.`
     : `${path} can't be read: ${UNREADABLE[read.reason] ?? read.reason}.`;
@@ -72,6 +77,10 @@ interface Contents {
   readonly last: Head;
   readonly incidents: readonly Pick<Incident, 'id' | 'cluster' | 'opened' | 'title'>[];
   readonly runs: readonly Pick<Run, 'id' | 'cluster' | 'createdAt' | 'strategy' | 'state'>[];
+}
+
+export function unverifiedRunsWords(): string {
+  return "Only this file's timeline entries were verified. To verify its runs and incidents too, put it into archive/ in its data directory.";
 }
 
 export function emptyArchiveWords(): string {
@@ -111,15 +120,19 @@ export function backupNotWhole(file: string): Advice {
   return { text: `${file} was written, but its timeline is not whole.`, next: 'lockstep audit verify' };
 }
 
-/** `aside`: where the data from before is; `paused`: runs. */
+/** `aside`: where the data from before is; `stopped`: the runs that were open in the backup. */
 export function restoredLines(
   { file, dataDir }: { readonly file: string; readonly dataDir: string },
   aside: string | null,
-  paused: readonly string[],
+  stopped: readonly Pick<Run, 'id' | 'cluster' | 'state'>[],
 ): readonly string[] {
   return [
     `${dataDir} is what ${file} held.`,
     ...(aside === null ? [] : [`What was there before is in ${aside}.`]),
-    ...(paused.length === 0 ? [] : [`Under way in that copy, and paused now: ${paused.join(', ')}.`]),
+    ...stopped.map(({ id, cluster, state }) =>
+      state === 'paused'
+        ? `Run ${id} on ${cluster} was under way in the backup. It is paused, and needs a new approval to continue.`
+        : `Run ${id} on ${cluster} had changed nothing when the backup was made. It is stale; plan it again if it is still needed.`,
+    ),
   ];
 }

@@ -1,4 +1,5 @@
 /** What the service says of itself, and what is said to whoever attaches to it or reloads it. */
+import { explanationWords } from '../runs/run.ts';
 import type { Problem } from '../../domain/base/problem.ts';
 import { isAppointed, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/base/assert-never.ts';
@@ -119,9 +120,14 @@ export function notReloadedWords(failed: boolean): string {
 
 export function clusterInUse({ id, state }: Pick<Run, 'id' | 'state'>): Advice {
   return {
-    text: `This cluster is gone, and its run ${id} is ${state}.`,
-    next: 'Put it back, and take it out when the run has ended.',
+    text: `This cluster is gone, and its run ${id} is ${state === 'approved' ? 'scheduled' : state}.`,
+    next: `Put it back, and take it out when the run has ended. To end the run now: abort ${id}`,
   };
+}
+
+/** After a reload under which a scheduled run can no longer start. */
+export function scheduleCancelledWords(run: Run): string {
+  return `The scheduled run ${run.id} on ${run.cluster} is cancelled. ${explanationWords(run) ?? ''}`;
 }
 
 interface Holder {

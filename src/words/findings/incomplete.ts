@@ -29,6 +29,12 @@ export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> =
             `Nothing is known about LXD there.`,
           act: 'Look again',
         };
+      case 'busy':
+        return {
+          title: `${who} ${verb(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+          cause: `Lockstep runs one command at a time on a member, and the current one on ${who} took longer than a probe waits. This says nothing about LXD there.`,
+          act: 'Wait for the step to finish, then',
+        };
       case 'parts':
         return {
           title: `${who} did not tell everything: no facts about ${says.parts.map((part) => PARTS[part]).join(', ')}`,

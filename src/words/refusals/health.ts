@@ -25,6 +25,14 @@ export const HEALTH_REFUSALS: RefusalWords<keyof HealthRefusals> = {
   'disk-low': ({ members, factor }) =>
     `Too little free space on ${listAll(members)}: a backup needs more than ${factor} times the size of the database.`,
   'disk-unread': ({ members }) => `The free space on ${listAll(members)} could not be read.`,
+  'changes-unread': ({ members }) =>
+    `The snap changes on ${listAll(members)} could not be read, so a refresh may be in progress.`,
+  'processes-unread': ({ members }) =>
+    `The processes on ${listAll(members)} could not be listed, so it could not be verified that instances keep running.`,
+  'buckets-unread': () =>
+    'The storage buckets could not be counted. The new LXD does not start if any is on a local disk.',
+  'heartbeat-unread': ({ members }) =>
+    `The last heartbeat of ${listAll(members)} could not be read, so it may be alive.`,
   'daemon-unclear': ({ members }) =>
     `What the daemon on ${listAll(members)} is doing could not be told from two samples.`,
 };

@@ -50,6 +50,10 @@ export function unmetWords(unmet: EndSays): string {
       return `${member} runs ${unmet.running ?? 'an unknown number of'} and has ${unmet.installed ?? 'an unknown number of'} API extensions installed; planned were ${unmet.planned}.`;
     case 'restarts-unknown':
       return `The restarts of ${member} could not be read.`;
+    case 'changes-unknown':
+      return `The snap changes on ${member} could not be read.`;
+    case 'process-unknown':
+      return `The LXD process on ${member} could not be identified.`;
     case 'restarted':
       return `LXD on ${member} restarted after it had become ready.`;
     default:

@@ -5,8 +5,7 @@
 const NO_ROOM = 'could not be written on the member; its disk may be full or read-only';
 
 const WORDS: Readonly<Record<string, string>> = {
-  'taken-over':
-    'another Lockstep took the member over, or somebody removed the marker; look at the cluster, and abort this run',
+  'taken-over': "the run's lease on the member has expired, was removed, or was taken over by another Lockstep",
   ack: 'snapd did not take the assertions of the new snap',
   archive: 'the archive of the database holds nothing',
   'became-ready': 'LXD became ready while it was being stopped, so it was left alone',
@@ -52,6 +51,7 @@ const WORDS: Readonly<Record<string, string>> = {
   'patch-local': 'there is a patch.local.sql, which LXD would run as well',
   pid: 'the process of LXD could not be told',
   process: 'an LXD process still runs',
+  processes: 'the processes of the member could not be listed',
   read: 'the recorded values could not be read',
   'recovery-tarball': 'there is a recovery tarball, which LXD would unpack at its start',
   remove: 'a file of this run could not be removed',

@@ -8,7 +8,7 @@ import type { EntrySays } from '../../domain/says/entry.ts';
 import type { RunFacts, RunSays, WayCode } from '../../domain/says/run.ts';
 import { BREAK_GLASS_MARK, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { accessWords, countWords } from '../access.ts';
-import { changedWords } from '../changed.ts';
+import { changedWords, misfitWords } from '../changed.ts';
 import { laterWords } from '../later.ts';
 import { startedWords, unmetWords } from './end.ts';
 import { stepWords } from './step.ts';
@@ -90,6 +90,10 @@ function isWay(says: RunSays): says is RunSays<WayCode> {
   return Object.hasOwn(WAYS, says.code);
 }
 
+function sentenceOf(says: RunSays): Phrase {
+  return isWay(says) ? wayWords(says) : sentenceWords(says);
+}
+
 function wayWords<C extends WayCode>(says: RunSays<C>): Phrase {
   return WAYS[says.code](says);
 }
@@ -120,7 +124,14 @@ const ABORTED: Readonly<Record<RunFacts['aborted']['when'], string>> = {
   'at-rest': 'aborted it.',
 };
 
-const COPY = 'The data of Lockstep was put back from an earlier copy.';
+const COPY = "Lockstep's data was restored from a backup.";
+
+const RESTORED: Readonly<Record<RunFacts['restored']['was'], string>> = {
+  'awaiting-approval': 'This plan may have been rejected or carried out since.',
+  approved: 'This run may have been started or aborted since.',
+  running: 'This run may have continued or ended since: check the members first.',
+  paused: 'This run may have continued or ended since: check the members first.',
+};
 
 const WAYS: WordsFor<WayCode> = {
   decide: ({ run, canBeDone }) => {
@@ -128,6 +139,8 @@ const WAYS: WordsFor<WayCode> = {
     if (canBeDone === null) return phrase`${retry}, or ${abort}`;
     return canBeDone ? phrase`${retry}, ${done}, or ${abort}` : phrase`${retry} or ${abort}`;
   },
+  'approve-again': ({ run }) => phrase`${lxd(`approve ${run}`)} or ${lxd(`abort ${run}`)}`,
+  'abort-and-plan': ({ run, cluster }) => phrase`${lxd(`abort ${run}`)}, then ${lxd(`status ${cluster}`)}`,
   look: ({ cluster }) => lxd(`status ${cluster}`),
   recover: ({ cluster }) => lxd(`recover ${cluster}`),
   'way-text': ({ text }) => text,
@@ -141,6 +154,10 @@ const WORDS: WordsFor<SentenceCode> = {
     glass === null
       ? `Approved ${run}, digest ${digest}.`
       : `${BREAK_GLASS_MARK} approval of ${run}, digest ${digest}: ${glass}`,
+  reapproved: ({ run, digest, glass }) =>
+    glass === null
+      ? `Approved continuing ${run}, digest ${digest}.`
+      : `${BREAK_GLASS_MARK} approval to continue ${run}, digest ${digest}: ${glass}`,
   refused: ({ run, act, reasons }) => {
     const what = act === 'vouch' ? `take what is open in ${run} as done` : `${act} ${run}`;
     return `Tried to ${what} and was refused: ${reasons.join(', ')}.`;
@@ -162,7 +179,8 @@ const WORDS: WordsFor<SentenceCode> = {
   'taken-up': ({ run, open }) =>
     `${run} was under way when Lockstep stopped: ${open} steps without a known outcome are looked at first.`,
   resumed: ({ run, by, verdict, steps }) => {
-    const about = steps.length === 0 ? 'the verification' : steps.map(({ id, member }) => `${id}@${member}`).join(', ');
+    if (steps.length === 0) return `${by} resumed ${run}.`;
+    const about = steps.map(({ id, member }) => `${id}@${member}`).join(', ');
     return `${by} resumed ${run}: ${verdict} for ${about}.`;
   },
   'step-sent': ({ id, member }) => `${id} on ${member}.`,
@@ -181,11 +199,16 @@ const WORDS: WordsFor<SentenceCode> = {
 
   'digest-differs': () => 'What is stored is not what was approved: its digest differs.',
   changed: ({ changed }) => changedWords(changed),
+  misfit: ({ misfit }) => misfitWords(misfit),
+  'not-resumed': ({ why }) => joined(['The run was not resumed, and no step was sent.', ...why.map(sentenceOf)], ' '),
+  'needs-approval': () => 'It needs a new approval to continue.',
+  'ready-to-resume': () => 'The run has a new approval and can be resumed.',
+  'no-change-recorded': () => 'No change by this run is on record.',
   'other-version': ({ did, by, now }) => `It was ${did} by version ${by} of Lockstep; this is ${now}.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is not configured any more.`,
   'worker-lost': ({ problem, wasRunning }) =>
     `${wasRunning ? 'Lockstep stopped working on it: ' : ''}${problem ?? 'Something in it went wrong; its log has the details.'}`,
-  'approval-expired': () => 'Its approval has expired while Lockstep was down.',
+  'approval-expired': () => 'Its approval expired while Lockstep was not running.',
   'start-missed': ({ at }) =>
     `It was to start at ${momentWords(at)}, and Lockstep did not run then. It does not start late.`,
   'approvals-lapsed': countWords,
@@ -197,10 +220,7 @@ const WORDS: WordsFor<SentenceCode> = {
   'unknown-traces': ({ id, member }) =>
     `${member} has the traces of ${id}, which was never sent as far as this data directory knows: it is an earlier copy.`,
   'earlier-copy': ({ problem }) => `This data directory may be an earlier copy. ${problem}`,
-  restored: ({ was }) =>
-    was === 'running'
-      ? `${COPY} What became of this run since is not in it: look at the members first.`
-      : `${COPY} This run may have been started since. Draft it again.`,
+  restored: ({ was }) => `${COPY} ${RESTORED[was]}`,
   progress: ({ done, ahead }) => {
     const first = done.length === 0 ? 'No stage is done.' : `Done: ${quoted(done)}.`;
     return ahead.length === 0 ? first : `${first} Not begun: ${quoted(ahead)}.`;
@@ -231,8 +251,11 @@ const WORDS: WordsFor<SentenceCode> = {
     `The marker of ${run} could not be taken away on ${members.join(', ')}; it holds nobody up after its deadline.`,
   'taken-over': ({ members, wasApproved }) =>
     `Took over from another Lockstep ${wasApproved ? 'as it was approved' : 'whose deadline had passed'}: ${members.join(', ')}.`,
+  'lease-expired': ({ until }) =>
+    `The run's lease on the members expired at ${shortTime(until)}, so the cluster may have been changed since.`,
+  'lease-lost': () => 'The run has lost its lease on the members, so the cluster may have been changed since.',
   'others-kept-out': ({ until }) =>
-    `Other Lockstep installations are kept out until ${shortTime(until)}; after that they may take the cluster over.`,
+    `Its lease keeps other Lockstep installations out until ${shortTime(until)}; resuming later needs a new approval.`,
 
   'patch-gone': ({ run, member }) => `No patch file of ${run} is left on ${member}.`,
   'patch-unsure': ({ run, member, why }) =>
@@ -243,8 +266,9 @@ const WORDS: WordsFor<SentenceCode> = {
       : `Whether refreshes are held by this run on ${members.join(', ')} is not known: snap list lxd says so, sudo snap refresh --unhold lxd releases them.`,
   'healing-left-off': ({ thresholdS }) =>
     `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${healingByHand(thresholdS)} (a resumed run does so itself after its verification).`,
-  'upgrade-split': ({ cluster, have, lack, revision }) =>
-    phrase`The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}: they have to agree. Bring all there with a retry, or take all back: abort this run, then ${lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`)}. Decide within half an hour: then LXD may refresh itself on those that serve`,
+  'upgrade-split': splitWords,
+  'store-closed': ({ members }) =>
+    `The snap store stays closed on ${members.join(', ')} for 30 min, so that LXD does not refresh itself there.`,
   'upgrade-left': ({ members }) =>
     `What the upgrade had prepared could not be put back on ${members.join(', ')}. The store opens there by itself within half an hour; at once with: sudo snap unset system store.access`,
 
@@ -267,6 +291,15 @@ const WORDS: WordsFor<SentenceCode> = {
   reason: ({ text }) => text,
   text: ({ text }) => text,
 };
+
+function splitWords({ cluster, have, lack, revision, hasEnded }: RunFacts['upgrade-split']): Phrase {
+  const split = `The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}.`;
+  const back = lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
+  const limit = 'Decide within half an hour: then LXD may refresh itself.';
+  return hasEnded === true
+    ? phrase`${split} Roll back with ${back}, or finish with ${lxd(`upgrade ${cluster}`)}. ${limit}`
+    : phrase`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
+}
 
 function neededWords(needs: number | 'glass'): string {
   if (needs === 'glass') return 'a break-glass approval';

@@ -54,6 +54,10 @@ export function lossWords(loss: keyof typeof LOSSES): string {
   return LOSSES[loss];
 }
 
+export function busyWords(): string {
+  return 'not sent in time: Lockstep was still running another command there, or connecting';
+}
+
 export function connectionFailedWords(said: string): string {
   return `the connection failed (${said})`;
 }

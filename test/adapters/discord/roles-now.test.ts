@@ -12,5 +12,4 @@ test('the roles of a member are groups; who left has none, and what Discord does
   expect(await rolesNow(api, 'G', 'U')).toEqual(['discord:role:42', 'discord:role:7']);
   expect(await rolesNow(refusing(404), 'G', 'U')).toEqual([]);
   expect(await rolesNow(refusing(500), 'G', 'U')).toBeNull();
-  expect(await rolesNow(api, null, 'U')).toBeNull();
 });

@@ -2,16 +2,19 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { judgeArchives, readArchive, type Archive } from '../../../src/adapters/sqlite/archive-file.ts';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { judgeArchives } from '../../../src/adapters/sqlite/archive-audit.ts';
+import { readArchive, type Archive } from '../../../src/adapters/sqlite/archive-file.ts';
 import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { requireClusterName, requireIncidentId, requireRunId } from '../../../src/domain/base/ids.ts';
 import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { archiveCommand } from '../../../src/cli/archive.ts';
+import { auditCommand } from '../../../src/cli/audit.ts';
 
 const FIXTURE = fileURLToPath(new URL('../../fixtures/data/format-6', import.meta.url));
 const DAY = 86_400_000;
@@ -45,6 +48,15 @@ async function requireWhole(name: string): Promise<Archive> {
   const read = await readArchive(file(`archive/${name}`));
   if (read.kind !== 'whole') throw new Error(JSON.stringify(read));
   return read.archive;
+}
+
+async function judge(expected?: string) {
+  const reader = openAudit(folder.path).value;
+  try {
+    return await judgeArchives(file('archive'), reader, expected);
+  } finally {
+    reader.close();
+  }
 }
 
 async function endRun(store: SqliteStore, id: typeof RUN_A, at: number): Promise<void> {
@@ -95,7 +107,7 @@ describe('a recovery of long ago', () => {
     expect(again.checkHead()).toEqual({ ok: true });
     expect(again.auditVerify()).toMatchObject({ ok: true, head: { sequence: last + 1 } });
     const expected = entries[3]!.hash;
-    expect(await judgeArchives(file('archive'), archived.last, expected)).toEqual({
+    expect(await judge(expected)).toEqual({
       kind: 'whole',
       files: 1,
       hasExpected: true,
@@ -117,8 +129,7 @@ test('of what is open nothing goes, nor anything that came after it began', asyn
   expect(await archive(store, T0 + 2 * DAY)).toMatchObject({ kind: 'archived', archived: { first: 3, last: 6 } });
   expect(await store.findRun(RUN_A)).toBeNull();
   expect(store.auditVerify()).toMatchObject({ ok: true });
-  const last = { ...(await requireWhole('timeline-3-6.jsonl.gz')).last };
-  expect(await judgeArchives(file('archive'), last)).toMatchObject({ kind: 'whole', files: 2 });
+  expect(await judge()).toMatchObject({ kind: 'whole', files: 2 });
 });
 
 test('not before it is due', async () => {
@@ -228,7 +239,6 @@ describe('what somebody changed', () => {
     const text = gunzipSync(readFileSync(path)).toString();
     writeFileSync(path, text.replace('two', 'too'));
     expect(await readArchive(path)).toMatchObject({ kind: 'unreadable' });
-    const { gzipSync } = await import('node:zlib');
     writeFileSync(path, gzipSync(text.replace('two', 'too')));
     expect(await readArchive(path)).toEqual({ kind: 'changed', sequence: 2 });
     writeFileSync(path, gzipSync(text.split('\n').slice(0, -2).join('\n')));
@@ -262,4 +272,60 @@ describe('what somebody changed', () => {
     db.exec(`DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; ${sql}`);
     db.close();
   }
+});
+
+describe('an archive that was changed', () => {
+  beforeEach(() => {
+    for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockReturnValue(true);
+  });
+  afterEach(() => vi.restoreAllMocks());
+
+  /** Two archives. The hash of the older one, which holds a run, is recorded in the newer one. */
+  async function archiveTwice() {
+    const store = open();
+    await store.draftRun(aDraft());
+    await endRun(store, RUN_A, T0);
+    await archive(store, T0 + DAY);
+    await archive(store, T0 + 2 * DAY);
+    await store.close();
+    expect(archives()).toHaveLength(2);
+    return file(`archive/${archives()[0]}`);
+  }
+
+  function rewrite(path, change) {
+    const lines = gunzipSync(readFileSync(path)).toString().trimEnd().split('\n');
+    writeFileSync(path, gzipSync(`${change(lines).join('\n')}\n`));
+  }
+
+  test.each([
+    [
+      'a run was edited',
+      (lines) => lines.map((line) => (line.startsWith('{"run"') ? line.replaceAll('alice', 'eve') : line)),
+    ],
+    ['a run was removed', (lines) => lines.filter((line) => !line.startsWith('{"run"'))],
+  ])('fails the audit and is not exported when %s', async (_what, change) => {
+    const path = await archiveTwice();
+    const verify = () => auditCommand(['verify', '--data', folder.path]);
+    expect([await verify(), await archiveCommand([path, 'everything'])]).toEqual([0, 0]);
+    rewrite(path, change);
+    expect([await verify(), await archiveCommand([path, 'everything'])]).toEqual([1, 1]);
+  });
+
+  test.each([
+    '{"run":{}}',
+    '{"incident":{"id":"i"}}',
+    '{"entry":null}',
+    'null',
+    '{"format":"lockstep-archive","version":1}',
+  ])('is refused for the incomplete record %s', async (line) => {
+    const path = await archiveTwice();
+    rewrite(path, (lines) => [...lines, line]);
+    expect(await readArchive(path)).toEqual({ kind: 'unreadable', reason: 'malformed' });
+  });
+
+  test('is refused at the limit of a line, without reading the rest', async () => {
+    const megabyte = gzipSync(Buffer.alloc(1 << 20, 'x'));
+    writeFileSync(file('long.gz'), Buffer.concat(Array(4096).fill(megabyte)));
+    expect(await readArchive(file('long.gz'))).toEqual({ kind: 'unreadable', reason: 'long-line' });
+  });
 });

@@ -1,10 +1,22 @@
-import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { copyOut, putBack } from '../../../src/adapters/sqlite/copies.ts';
+import { copyOut } from '../../../src/adapters/sqlite/copies.ts';
+import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { standStill } from '../../../src/app/run/restored.ts';
+import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
 import { aDraft, anApproval, anEntry, aRun, T0 } from '../../contract/store-fixtures.ts';
 import { startStoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -25,7 +37,13 @@ function open(name: string) {
 }
 
 const back = (from: string, name: string) =>
-  putBack({ from: place(from), dataDir: place(name), command: 'test', nowMs: T0 });
+  restoreDatabase({
+    from: place(from),
+    dataDir: place(name),
+    command: 'test',
+    nowMs: T0,
+    prepare: (store) => stopRestoredRuns(store, T0),
+  });
 
 test('a copy is made while the store is written, and holds what was there at that moment', async () => {
   const store = open('data');
@@ -37,7 +55,7 @@ test('a copy is made while the store is written, and holds what was there at tha
   expect(statSync(place('copy')).mode & 0o777).toBe(0o600);
   expect(readdirSync(folder.path).toSorted()).toEqual(['copy', 'data']);
 
-  expect(back('copy', 'data')).toMatchObject({ ok: true });
+  expect(await back('copy', 'data')).toMatchObject({ ok: true });
   const restored = open('data');
   expect((await restored.listTimeline({})).map(({ text }) => text)).toEqual(['one', 'two']);
   expect(restored.checkHead()).toEqual({ ok: true });
@@ -54,7 +72,7 @@ test('the write-ahead log of a killed process is set aside with its database, an
   await killed.kill();
   expect(existsSync(join(place('data'), 'lockstep.db-wal'))).toBe(true);
 
-  const replaced = back('copy', 'data');
+  const replaced = await back('copy', 'data');
   const aside = replaced.ok ? replaced.value.aside : null;
   expect(readdirSync(aside ?? '')).toEqual(expect.arrayContaining(['lockstep.db', 'lockstep.db-wal']));
   const restored = open('data');
@@ -63,22 +81,95 @@ test('the write-ahead log of a killed process is set aside with its database, an
   await restored.close();
 });
 
-test('what was under way in a copy is stopped, and says why', async () => {
+test('no run of a backup continues: one that has sent a change is paused for a new approval, the others are stale', async () => {
   const store = open('data');
-  const runs = [aRun({ id: 'raaaaaa', cluster: 'a' }), aRun({ id: 'rbbbbbb', cluster: 'b' })];
-  for (const run of runs) {
+  for (const name of ['a', 'b', 'c', 'd']) {
+    const base = aRun({ id: `r${name.repeat(6)}`, cluster: name });
+    const step = { ...base.plan.stages[0].steps[0], call: { kind: 'start' }, effect: 'idempotent' };
+    const run = { ...base, plan: { ...base.plan, stages: [{ steps: [step] }] } };
     await store.draftRun(aDraft(run));
-    const record = anApproval('console:bob');
-    await store.decide({ run: run.id, record, required: 1, entries: [], tokenHash: `of ${run.id}` });
+    if (name === 'd') continue;
+    await store.decide({ run: run.id, record: anApproval('console:bob'), required: 1, entries: [], tokenHash: null });
+    if (name === 'c') continue;
+    await store.changeState({ run: run.id, from: ['approved'], to: 'running', at: T0, explanation: null, entries: [] });
+    if (name === 'a')
+      await store.recordIntent({ run: run.id, step: step.id, member: step.member, at: T0, entries: [] });
   }
-  const change = { run: 'raaaaaa', from: ['approved'], to: 'running', at: T0, explanation: null, entries: [] } as const;
-  await store.changeState(change);
-  expect(await standStill(store, T0)).toEqual(['raaaaaa', 'rbbbbbb']);
-  for (const [id, state] of [['raaaaaa', 'paused'] as const, ['rbbbbbb', 'stale'] as const]) {
-    const run = await store.findRun(id);
-    expect([run?.state, whyOf(run)]).toEqual([state, expect.stringContaining('put back from an earlier copy')]);
-  }
+  copyOut(place('data'), place('copy'));
   await store.close();
+  const { prepared } = (await back('copy', 'data')).value;
+  expect(Object.fromEntries(prepared.map(({ cluster, state }) => [cluster, state]))).toEqual({
+    a: 'paused',
+    b: 'stale',
+    c: 'stale',
+    d: 'stale',
+  });
+  const restored = open('data');
+  const paused = await restored.findRun('raaaaaa');
+  expect(whyOf(paused)).toMatch(/restored from a backup.*\/lxd approve raaaaaa/);
+  expect(restored.checkHead()).toEqual({ ok: true });
+  await restored.close();
+});
+
+test('a restore includes what is in the write-ahead log of its source, also onto itself', async () => {
+  const store = open('live');
+  await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
+  cpSync(place('live'), place('killed'), { recursive: true });
+  await store.close();
+  expect(statSync(place('killed/lockstep.db-wal')).size).toBeGreaterThan(0);
+  for (const target of ['other', 'killed']) {
+    expect(await back('killed/lockstep.db', target)).toMatchObject({ ok: true });
+    const restored = open(target);
+    expect([(await restored.listTimeline({})).length, restored.checkHead()]).toEqual([2, { ok: true }]);
+    await restored.close();
+  }
+});
+
+test('a backup leaves a file with the name of its temporary one alone', async () => {
+  await open('data').close();
+  writeFileSync(place('copy.part'), 'mine');
+  expect(copyOut(place('data'), place('copy')).ok).toBe(true);
+  expect(readFileSync(place('copy.part'), 'utf8')).toBe('mine');
+});
+
+/** Every row of every table. */
+function contentOf(path: string) {
+  const database = openDatabase(path, { readonly: true });
+  const tables = database.prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name").pluck().all();
+  const rows = tables.map((table) => database.prepare(`SELECT * FROM ${String(table)}`).all());
+  database.close();
+  return rows;
+}
+
+const filesIn = (name: string) =>
+  readdirSync(place(name)).map((file) => [file, readFileSync(join(place(name), file)).toString('base64')]);
+
+test('with any one page of a backup zeroed, a restore either has all data or changes nothing', {
+  timeout: 120_000,
+}, async () => {
+  // A finished recovery in an older format, so that the copy is migrated too.
+  const fixture = new URL('../../fixtures/data/format-6/lockstep.db.gz', import.meta.url);
+  mkdirSync(place('source'));
+  writeFileSync(place('source/lockstep.db'), gunzipSync(readFileSync(fixture)));
+  copyOut(place('source'), place('copy'));
+  await back('copy', 'whole');
+  const whole = contentOf(place('whole/lockstep.db'));
+  const good = open('data');
+  await good.appendTimeline([anEntry('good')], T0);
+  await good.close();
+  const before = filesIn('data');
+  const bytes = readFileSync(place('copy'));
+  const PAGE = 4096;
+  expect(bytes.length / PAGE).toBeGreaterThan(30);
+  for (let at = 0; at < bytes.length; at += PAGE) {
+    writeFileSync(place('damaged'), Buffer.from(bytes).fill(0, at, at + PAGE));
+    rmSync(place('target'), { recursive: true, force: true });
+    cpSync(place('data'), place('target'), { recursive: true });
+    const restored = await back('damaged', 'target');
+    const found = restored.ok ? contentOf(place('target/lockstep.db')) : filesIn('target');
+    expect(found, `page ${at / PAGE + 1}`).toEqual(restored.ok ? whole : before);
+    if (!restored.ok) expect(restored.error.text).toContain(place('damaged'));
+  }
 });
 
 test('refused, and nothing is touched: a directory in use, a file that is there, another program’s, one whose chain was changed', async () => {
@@ -86,16 +177,16 @@ test('refused, and nothing is touched: a directory in use, a file that is there,
   await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
   copyOut(place('data'), place('copy'));
   expect(copyOut(place('data'), place('copy'))).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
-  expect(back('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
+  expect(await back('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
   await store.close();
 
   writeFileSync(place('foreign'), 'not a database at all, but long enough to look like one'.repeat(20));
-  expect(back('foreign', 'data')).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
-  expect(back('absent', 'data')).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
+  expect(await back('foreign', 'data')).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
+  expect(await back('absent', 'data')).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
   const changed = openDatabase(place('copy'));
   changed.exec("DROP TRIGGER IF EXISTS timeline_no_update; UPDATE timeline SET text = 'other' WHERE sequence = 1");
   changed.close();
-  expect(back('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
+  expect(await back('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
   const untouched = open('data');
   expect(await untouched.listTimeline({})).toHaveLength(2);
   await untouched.close();
@@ -114,7 +205,7 @@ test('what is wrong with the file is said of the file, and not of the data', asy
   writeFileSync(place('empty'), '');
   writeFileSync(place('text'), 'hello\n');
   for (const name of ['cut', 'empty', 'text']) {
-    const refused = back(name, 'data');
+    const refused = await back(name, 'data');
     expect(refused, name).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
     expect(refused.ok ? '' : refused.error.text).toContain(`${place(name)} is damaged`);
   }
@@ -130,7 +221,7 @@ test('what root puts back belongs to whom the directory belongs to, who runs the
   mkdirSync(place('theirs'), { mode: 0o700 });
   if (isRoot) chownSync(place('theirs'), owner, owner);
   for (const time of ['first', 'second']) {
-    expect(back('copy', 'theirs'), time).toMatchObject({ ok: true });
+    expect(await back('copy', 'theirs'), time).toMatchObject({ ok: true });
     await open('theirs').close();
   }
   const names = readdirSync(place('theirs'));

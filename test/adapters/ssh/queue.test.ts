@@ -47,17 +47,46 @@ describe('execs on one member', () => {
     expect([order, server.peakExecs()]).toEqual([['look under way', 'step 1', 'step 2', 'look 1', 'look 2'], 1]);
   });
 
-  test('have their own time: what one waits behind another does not count', async () => {
+  test('count their time in the queue toward their limit, and are then not sent', async () => {
     const timers = createManualTimers();
-    const server = await harness.serve({ onExec: (exec) => exec.index > 0 && exec.exit(0) });
+    const server = await harness.serve({ onExec: () => undefined });
     const transport = harness.transport({ timers });
     const target = harness.world().target(server);
     const first = transport.exec(target, { text: 'a', timeoutMs: 60_000 });
     const second = transport.exec(target, { text: 'b', timeoutMs: 500 });
     const exec = await server.execAt(0);
-    expect(timers.waiting()).not.toContain(500);
+    timers.elapse(500);
+    expect(await second).toMatchObject({ kind: 'unreachable', isBusy: true });
     exec.exit(0);
-    expect([(await first).kind, (await second).kind]).toEqual(['exited', 'exited']);
+    expect([(await first).kind, server.commands.length]).toEqual(['exited', 1]);
+  });
+
+  test('do not send a step so late that it could outlast its limit', async () => {
+    let now = 0;
+    const server = await harness.serve({ onExec: () => undefined });
+    const transport = harness.transport({
+      timers: createManualTimers(),
+      clock: { nowMs: () => now, monotonicMs: () => now },
+    });
+    const target = harness.world().target(server);
+    const first = transport.exec(target, { text: 'a', timeoutMs: 60_000 });
+    const step = transport.exec(target, { text: 'b', timeoutMs: 37_000, startWithinMs: 12_000 });
+    const exec = await server.execAt(0);
+    now = 20_000;
+    exec.exit(0);
+    expect([(await first).kind, (await step).kind, server.commands.length]).toEqual(['exited', 'unreachable', 1]);
+  });
+
+  test('interrupt a slow probe for a step, and repeat the probe afterwards', async () => {
+    const timers = createManualTimers();
+    const server = await harness.serve({ onExec: (exec) => exec.index > 0 && exec.exit(exec.index) });
+    const transport = harness.transport({ timers });
+    const target = harness.world().target(server);
+    const probe = transport.exec(target, { text: 'a', timeoutMs: 60_000, yields: true });
+    await server.execAt(0);
+    const step = transport.exec(target, { text: 'b', timeoutMs: 37_000, startWithinMs: 12_000 });
+    timers.elapse(6_000);
+    expect([await step, await probe]).toMatchObject([{ code: 1 }, { code: 2 }]);
   });
 
   test('go on after one that threw because its text holds a NUL', async () => {

@@ -33,8 +33,12 @@ describe('instances that LXD will start by itself', () => {
     const observation = downgradedAll({ m1: blind, m2: blind, m3: blind });
     expect(startsOf(observation)).toBeNull();
     expect(requirePlan(plan(observation)).warnings.join(' ')).toContain('could not be read');
-    const uncounted = { facts: { instances: null } };
-    expect(startsOf(downgradedAll({ m2: uncounted }))).toBeNull();
+  });
+
+  test.each(['instances', 'changes'])('no plan is made if the %s of a member could not be read', (fact) => {
+    expect(plan(downgradedAll({ m2: { facts: { [fact]: null } } }))).toMatchObject({
+      refusal: { reasons: [{ code: 'probe-incomplete' }] },
+    });
   });
 
   test('a member that serves on starts nothing', () => {

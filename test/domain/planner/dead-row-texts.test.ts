@@ -103,7 +103,6 @@ const DEAD: Readonly<Record<string, () => Planned>> = {
   'healing is on': dead({ m1: { facts: HEALING }, m2: { facts: HEALING } }),
   'instances run': dead({
     m1: { facts: { instances: { running: [{ pid: 7, name: 'c7' }] } } },
-    m2: { facts: { instances: null } },
   }),
 };
 

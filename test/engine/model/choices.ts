@@ -23,7 +23,12 @@ import {
 import { FAULTS } from './members.ts';
 import type { Scenario } from './scenarios.ts';
 import {
+  backUp,
   blind,
+  clockJumps,
+  losesLease,
+  reload,
+  restore,
   change,
   chat,
   comesBack,
@@ -135,5 +140,15 @@ export const COMMANDS: readonly fc.Arbitrary<Command>[] = [
   fc.integer({ min: 1, max: 5 }).map(rollBack),
   fc.constantFrom(0, 300, 600).map(setHealing),
   fc.constantFrom(elsewhereTakes, elsewhereTakes, elsewhereLeaves, comesBack),
+  fc.tuple(fc.constantFrom(null, 'bob', 'carol'), fc.boolean()).map(([without, isOpen]) => reload(without, isOpen)),
+  fc.constantFrom(-3_600_000, 2_400_000, 86_400_000).map(clockJumps),
+  fc.constantFrom(backUp, restore),
+  fc
+    .tuple(
+      fc.constantFrom('restore', 'clock', 'time'),
+      fc.integer({ min: 15, max: 45 }),
+      fc.constantFrom(['bob', 'carol'], ['bob', 'carol'], ['frank'], ['alice']),
+    )
+    .map(([how, steps, approvers]) => losesLease(how, steps, approvers)),
   fc.constantFrom('down' as const, 'up' as const).map(chat),
 ];

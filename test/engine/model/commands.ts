@@ -19,6 +19,8 @@ export interface Model {
   readonly required: number;
   /** What is typed after `recover prod`. */
   words: string;
+  /** After a reload the invariants alone judge decisions. */
+  wasReloaded?: true;
   /** The run that waits for approvals, null when none does. `glass`: somebody who is named for that has to approve it alone. */
   pending: {
     readonly requester: string;
@@ -80,6 +82,7 @@ export function approve(person: string, alone: boolean): Command {
   return command(`${person}: ${words}`, async (model, system) => {
     const { pending } = model;
     await system.type(person, words.replace('approve', `approve ${(await system.newest())?.id ?? ''}`));
+    if (model.wasReloaded) return readBack(model, system);
     if (pending === null) return;
     if (isOver(model, system)) return settlePending(model, system);
     const who = principal(person);
@@ -99,6 +102,7 @@ export function reject(person: string): Command {
   return command(`${person} rejects`, async (model, system) => {
     const { pending } = model;
     await system.type(person, `reject ${(await system.newest())?.id ?? ''} not tonight`);
+    if (model.wasReloaded) return readBack(model, system);
     if (pending === null) return;
     if (isOver(model, system)) return settlePending(model, system);
     const who = principal(person);
@@ -165,7 +169,7 @@ export function together(lines: readonly (readonly [string, string])[]): Command
 }
 
 /** After a race the model takes over what the store says; the invariants judge how it came to be. */
-async function readBack(model: Model, system: System): Promise<void> {
+export async function readBack(model: Model, system: System): Promise<void> {
   const run = await system.newest();
   if (run?.state !== 'awaiting-approval') {
     model.pending = null;

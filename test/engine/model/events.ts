@@ -44,5 +44,12 @@ export type Event =
       readonly healingS: number;
       readonly facts: string;
     }
+  /** This installation placed markers for the run on members that had no valid one of it. */
+  | { readonly kind: 'acquired'; readonly run: RunId }
+  | { readonly kind: 'reapproved'; readonly run: RunId; readonly by: string; readonly isGlass: boolean }
+  /** The configuration from here on. */
+  | { readonly kind: 'config'; readonly approvers: readonly string[]; readonly isWindowOpen: boolean }
+  /** The store went back to a backup. The events after that backup were judged and taken off the list. */
+  | { readonly kind: 'restored' }
   /** The process is gone, and another one began. */
   | { readonly kind: 'process'; readonly codeVersion: string };

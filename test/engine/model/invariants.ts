@@ -6,15 +6,16 @@ import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { TimelineKind } from '../../../src/domain/timeline/timeline.ts';
 import type { Event } from './events.ts';
 import { whyOf } from '../../support/why.ts';
+import { admissions } from './admissions.ts';
 
 type StateEvent = Extract<Event, { kind: 'state' }>;
 type ProbeEvent = Extract<Event, { kind: 'probe' }>;
 
 const LEGAL: Readonly<Record<string, readonly RunState[]>> = {
-  'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted'],
+  'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted', 'stale'],
   approved: ['running', 'stale', 'expired', 'aborted'],
-  running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted'],
-  paused: ['running', 'accepted', 'aborted'],
+  running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted', 'stale'],
+  paused: ['running', 'accepted', 'aborted', 'stale'],
   succeeded: ['rolled-back'],
   accepted: ['rolled-back'],
   aborted: ['rolled-back'],
@@ -72,6 +73,7 @@ export function violations(events: readonly Event[], rules: Rules): readonly str
     ...versions(events),
     ...rollbacks(events),
     ...exclusion(events),
+    ...admissions(events, rules),
   ];
 }
 

@@ -15,6 +15,7 @@ import type { FakeCluster } from '../../support/fake-cluster.ts';
 import { LOST, orderText, requireOrder } from '../../support/order-text.ts';
 import type { Event } from './events.ts';
 import type { Gates } from './gates.ts';
+import type { Clock } from '../../../src/ports/system.ts';
 
 /** What becomes of the next text of a step. `late`: the answer is lost, and the command takes effect only afterwards. */
 export const FAULTS = ['lost', 'lost-before', 'late', 'unreachable', 'failed', 'cut-off'] as const;
@@ -146,12 +147,12 @@ function isJoined(step: string): boolean {
   return step.startsWith('refresh@');
 }
 
-export function probeThrough({ members, gates, events }: MembersDeps): RunnerDeps['prober'] {
+export function probeThrough({ members, gates, events }: MembersDeps, clock: Clock): RunnerDeps['prober'] {
   return {
     async probe() {
       await gates.wait('probe');
       events.push(seenOf(members.cluster, 'engine'));
-      return members.cluster.observe();
+      return { ...members.cluster.observe(), startedAt: clock.nowMs(), endedAt: clock.nowMs() };
     },
   };
 }

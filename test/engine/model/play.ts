@@ -9,7 +9,8 @@ import { APPROVERS, BREAK_GLASS, OPERATORS, type Model } from './commands.ts';
 import { FAULTS, type Fault } from './members.ts';
 import { violations } from './invariants.ts';
 import { SCENARIOS, type Scenario, type ScenarioName } from './scenarios.ts';
-import { createSystem, type Disk, type System } from './system.ts';
+import type { Disk } from './disks.ts';
+import { createSystem, type System } from './system.ts';
 
 export interface Setting {
   readonly required: number;
@@ -103,7 +104,8 @@ async function comeToRest(system: System): Promise<void> {
 }
 
 function judge(system: System, required: number): void {
-  const found = violations(system.events, { required, approvers: APPROVERS, breakGlass: BREAK_GLASS });
+  const rules = { required, approvers: APPROVERS, breakGlass: BREAK_GLASS };
+  const found = [...system.undone, system.events].flatMap((events) => violations(events, rules));
   if (found.length > 0) throw new Error(found.join('\n'));
   if (system.errors.length > 0)
     throw new Error(`threw: ${system.errors.map(String).join('\n')}`, { cause: system.errors[0] });
@@ -115,13 +117,19 @@ async function judgeRecord(system: System): Promise<void> {
   if (verifyChain(entries).kind !== 'intact') throw new Error('the chain of the timeline is broken');
   const left = system.members.cluster.members.filter(({ patch }) => patch).map(({ name }) => name);
   const said = entries.some(({ text }) => text.includes('is not known'));
-  if (left.length > 0 && !said) throw new Error(`a patch file is left on ${left.join(', ')}, and nobody was told`);
+  // A restored store cannot know of a file that was written after its backup.
+  if (left.length > 0 && !said && system.undone.length === 0)
+    throw new Error(`a patch file is left on ${left.join(', ')}, and nobody was told`);
 }
 
 /** The states that were reached, for the account of what the sequences covered. */
 function reached({ events }: System): readonly string[] {
+  let isReapproved = false;
   return events.flatMap((event) => {
+    if (event.kind === 'restored') return ['restored'];
+    isReapproved ||= event.kind === 'reapproved';
     if (event.kind !== 'state') return [];
+    if (isReapproved && event.from === 'paused' && event.to === 'running') return ['resumed with a new approval'];
     const change = `${event.from ?? 'nothing'} → ${event.to}`;
     return event.to === 'succeeded' ? [change, `${event.after.strategy}: ${change}`] : [change];
   });

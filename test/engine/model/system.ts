@@ -12,7 +12,7 @@ import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
 import { createOutbox, type Outbox } from '../../../src/engine/outbox.ts';
-import { whyLapsed } from '../../../src/app/call/givers.ts';
+import { checkApprovals } from '../../../src/app/call/givers.ts';
 import { createPresent } from '../../../src/app/run/present.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
@@ -28,15 +28,11 @@ import type { Event } from './events.ts';
 import { createGates, createSleepers, quiet, type Gates } from './gates.ts';
 import { probeThrough, reachThrough, seenOf, type Members } from './members.ts';
 import { watchStore } from './watched-store.ts';
+import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
+import type { Markers } from '../../../src/engine/markers.ts';
+import type { Disk } from './disks.ts';
 
 const KEY = 'a key of the test';
-
-export interface Disk {
-  readonly store: Store;
-  /** As another process finds it after this one is gone. */
-  reopen(): Promise<Disk>;
-  remove(): Promise<void>;
-}
 
 export interface System {
   readonly events: Event[];
@@ -60,6 +56,15 @@ export interface System {
   crash(codeVersion: string): Promise<void>;
   /** The process is asked to end, drains, and the next one takes up what it left. */
   restart(codeVersion: string): Promise<void>;
+  /** As `lockstep reload`. */
+  reload(approvers: readonly string[], isWindowOpen: boolean): Promise<void>;
+  /** Only Lockstep's wall clock jumps, not the members'. */
+  setClock(byMs: number): void;
+  backUp(): void;
+  /** Kills the process and restores the last backup, if there is one. */
+  restore(): Promise<void>;
+  /** The lists of events that restores have cut off. */
+  readonly undone: readonly (readonly Event[])[];
   /** Time passes for the outbox alone, until nothing is behind. */
   deliverAll(): Promise<void>;
   /** Opens gates until nothing stands anywhere; throws when that does not come to an end. */
@@ -81,6 +86,8 @@ export interface SystemOptions {
   readonly prepare: (cluster: FakeCluster) => void;
 }
 
+/** One minute a week, which no sequence meets in practice. */
+const CLOSED = { days: ['sun'], from: '13:37', to: '13:38', timezone: 'UTC' } as const;
 const MOST_OPENED = 2_000;
 const MOST_ROUNDS = 50;
 const RETRY = { kind: 'retry', afterMs: 0, reason: 'down' } as const;
@@ -91,13 +98,18 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   let disk = firstDisk;
   let delivery = 0;
   let ids = 0;
-  const clock: Clock = { nowMs: () => now, monotonicMs: () => now };
+  let skew = 0;
+  let restore: (() => Promise<void>) | null = null;
+  const undone: Event[][] = [];
+  const clusters = [cluster];
+  const clock: Clock = { nowMs: () => now + skew, monotonicMs: () => now };
+  const membersClock: Clock = { nowMs: () => now, monotonicMs: () => now };
   const events: Event[] = [{ kind: 'process', codeVersion: version }];
   const errors: unknown[] = [];
   const answers: System['answers'] = [];
   const gates = createGates();
   const members: Members = {
-    cluster: createFakeCluster(clock, 'stopped'),
+    cluster: createFakeCluster(membersClock, 'stopped'),
     faults: [],
     faultsOf: new Map(),
     blindLooks: 0,
@@ -105,7 +117,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     lateness: 0.5,
   };
   prepare(members.cluster);
-  const markers = createFakeMarkers(clock);
+  const markers = createFakeMarkers(membersClock);
   const chatState = { isDown: false };
   const sleepers = createSleepers();
   const log = { ...SILENT, error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause) };
@@ -151,22 +163,38 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     }
   }
 
+  /** Deadlines arrive on Lockstep's clock, as from the real markers. */
+  function ownMarkers(): Markers {
+    const own = markers.of('here');
+    const translate = (answer) => (answer.kind === 'held' ? { ...answer, until: answer.until + skew } : answer);
+    return {
+      ...own,
+      renew: async (renewal) => translate(await own.renew(renewal)),
+      async take(claim) {
+        const isOwn = (name) =>
+          markers.held.get(name)?.owner === `here ${claim.run}` && markers.held.get(name).until > now;
+        if (!claim.members.every(isOwn)) events.push({ kind: 'acquired', run: claim.run });
+        return translate(await own.take(claim));
+      },
+    };
+  }
+
   function begin(): Process {
     const life = { isOver: false };
     const store = mortal(watchStore(disk.store, events, states), life);
     const failpoints = createFailpoints();
     for (const place of FAILPOINTS) failpoints.arm(place, () => gates.wait(place));
     const reach = { members, store: disk.store, gates, events, markers, now: () => now };
-    const findCluster: RunnerDeps['findCluster'] = (name) => (name === cluster.name ? cluster : undefined);
+    const findCluster: RunnerDeps['findCluster'] = (name) => clusters.find((one) => one.name === name);
     const chats = new Map([['console', chat] as const]);
-    const present = createPresent({ store, clock, clusters: [cluster], tokenKey: KEY });
+    const present = createPresent({ store, clock, clusters, tokenKey: KEY });
     const outbox = createOutbox({ store, chats, present, clock, timers: sleepers, log });
     const runner = createRunner({
       store,
       transport: mortal(reachThrough(reach), life),
-      prober: mortal(probeThrough(reach), life),
+      prober: mortal(probeThrough(reach, clock), life),
       catalogue: members.cluster.catalogue,
-      markers: mortal(markers.of('here'), life),
+      markers: mortal(ownMarkers(), life),
       releases: RELEASES,
       findCluster,
       clock,
@@ -174,13 +202,13 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       log,
       codeVersion: version,
       failpoints,
-      whyLapsed: (run) => whyLapsed({ store, clusters: [cluster], chats }, run),
+      checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
       onChange: () => outbox.kick(),
       tell: () => undefined,
       onStranded: () => undefined,
     });
     const deps: AppDeps = {
-      clusters: [cluster],
+      clusters,
       releases: RELEASES,
       store,
       clock,
@@ -245,11 +273,11 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     await quiet();
   }
 
-  async function next(codeVersion: string): Promise<void> {
+  async function next(codeVersion: string, reopen = () => disk.reopen()): Promise<void> {
     process.life.isOver = true;
     gates.dropAll();
     sleepers.dropAll();
-    disk = await disk.reopen();
+    disk = await reopen();
     version = codeVersion;
     events.push({ kind: 'process', codeVersion });
     process = begin();
@@ -274,15 +302,39 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     deliverAll,
     store: () => disk.store,
     codeVersion: () => version,
-    now: () => now,
+    now: () => clock.nowMs(),
     advance,
+    undone,
+    async reload(approvers, isWindowOpen) {
+      const changeWindow = isWindowOpen ? null : CLOSED;
+      clusters[0] = { ...cluster, roles: { ...cluster.roles, approvers }, changeWindow };
+      events.push({ kind: 'config', approvers, isWindowOpen });
+      await process.runner.reviewScheduled();
+    },
+    setClock(byMs) {
+      skew += byMs;
+    },
+    backUp() {
+      const putBack = disk.backUp();
+      const [known, knownStates] = [[...events], [...states]];
+      restore = () =>
+        next(version, () => {
+          undone.push([...events]);
+          const config = events.filter(({ kind }) => kind === 'config').slice(-1);
+          events.splice(0, events.length, ...known, ...config, { kind: 'restored' });
+          states.clear();
+          for (const [run, state] of knownStates) states.set(run, state);
+          return putBack((store) => stopRestoredRuns(watchStore(store, events, states), clock.nowMs()));
+        });
+    },
+    restore: async () => restore?.(),
     async type(person, ...lines) {
       await Promise.all(lines.map((text) => inbound(person, { kind: 'line', text })));
     },
     press: (person, token, text) => inbound(person, { kind: 'press', token, text: text ?? null }),
     buttons: (run) => actionsOf(KEY, run),
     newest: async () => (await disk.store.listRuns({ limit: 1 }))[0] ?? null,
-    crash: next,
+    crash: (codeVersion) => next(codeVersion),
     async restart(codeVersion) {
       const stopped = process.runner.stop();
       await settle();

@@ -78,6 +78,13 @@ export function watchStore(store: Store, events: Event[], states: Map<RunId, Run
       events.push({ kind: 'intent', run: change.run, step: `${change.step.replace(/^\d+-/, '')}@${change.member}` });
       return intended;
     },
+    appendTimeline(entries, at) {
+      for (const says of entries.flatMap((entry) => entry.says ?? [])) {
+        if (says.code === 'reapproved')
+          events.push({ kind: 'reapproved', run: says.run, by: says.by, isGlass: says.glass !== null });
+      }
+      return store.appendTimeline(entries, at);
+    },
     async requestAbort(input) {
       const run = await store.requestAbort(input);
       events.push({ kind: 'abort-asked', run: input.run });

@@ -1,8 +1,9 @@
 /** What happens around Lockstep, as commands of a model-based test: members, connections, another installation, the chat. */
 import { aCluster } from '../../support/cluster.ts';
 import { requireRunId } from '../../../src/domain/base/ids.ts';
-import { command, goOnUntil, type Command } from './commands.ts';
+import { approve, APPROVERS, command, goOn, goOnUntil, LONGEST, readBack, resume, type Command } from './commands.ts';
 import type { Fault } from './members.ts';
+import { isSending } from './gates.ts';
 
 export function fault(kind: Fault, lateness: number): Command {
   return command(`next text: ${kind}`, async (_model, { members }) => {
@@ -86,4 +87,52 @@ export function chat(state: 'down' | 'up'): Command {
   return command(`the chat is ${state}`, async (_model, system) => {
     system.chat.isDown = state === 'down';
   });
+}
+
+/** Only while no admission is between its last check and its commit, which takes no time outside the model. */
+export function reload(without: string | null, isWindowOpen: boolean): Command {
+  return command(`reload without ${without}, window ${isWindowOpen ? 'open' : 'closed'}`, async (model, system) => {
+    if (system.gates.standing().includes('before-running')) return;
+    model.wasReloaded = true;
+    await system.reload(
+      APPROVERS.filter((one) => one !== `console:${without}`),
+      isWindowOpen,
+    );
+  });
+}
+
+export function clockJumps(byMs: number): Command {
+  return command(`Lockstep's clock jumps by ${byMs / 60_000} min`, async (_model, system) => {
+    if (!system.gates.standing().some(isSending)) system.setClock(byMs);
+  });
+}
+
+export const backUp: Command = command('backup', async (_model, system) => system.backUp());
+
+export const restore: Command = command('restore', async (model, system) => {
+  await system.restore();
+  await readBack(model, system);
+});
+
+/** The way back for a run that has lost its lease, so that sequences often reach it. */
+export function losesLease(how: 'restore' | 'clock' | 'time', steps: number, approvers: readonly string[]): Command {
+  return command(
+    `after ${steps} the lease is lost by ${how}; ${approvers.join(', ')} approve`,
+    async (model, system) => {
+      await goOn(steps, 0).run(model, system);
+      if (system.gates.standing().some(isSending)) await goOnUntil('after-outcome', 0).run(model, system);
+      if (how === 'restore') for (const one of [backUp, goOn(5, 0), restore]) await one.run(model, system);
+      else if (how === 'clock') await clockJumps(7_200_000).run(model, system);
+      else await system.advance(7_200_000);
+      const rest = goOn(LONGEST, 0);
+      const back = [
+        rest,
+        resume('alice', 'retry'),
+        rest,
+        ...approvers.map((who) => approve(who, who === 'frank')),
+        rest,
+      ];
+      for (const one of back) await one.run(model, system);
+    },
+  );
 }

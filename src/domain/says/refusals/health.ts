@@ -17,5 +17,9 @@ export interface HealthRefusals {
   /** So many times the size of the database must be free. */
   'disk-low': About & { readonly factor: number };
   'disk-unread': About;
+  'changes-unread': About;
+  'processes-unread': About;
+  'buckets-unread': Plain;
+  'heartbeat-unread': About;
   'daemon-unclear': About;
 }

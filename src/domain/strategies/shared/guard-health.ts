@@ -24,11 +24,31 @@ export function guardHealth(view: PlannerView): readonly Reason[] {
     ...guardHealing(view),
     ...guardClocks(view),
     ...guardDisk(view),
+    ...guardUnread(view),
     ...whereTrue(
       view.reached,
       ({ phase }) => phase === 'unknown',
       'probe-incomplete',
       (members) => ({ of: 'daemon-unclear', members }),
+    ),
+  ];
+}
+
+/** A list that could not be read is not an empty one. */
+function guardUnread(view: PlannerView): readonly Reason[] {
+  const snaps = view.reached.filter(({ facts }) => facts.install === 'snap');
+  return [
+    ...whereTrue(
+      snaps,
+      ({ facts }) => facts.changes === null,
+      'probe-incomplete',
+      (members) => ({ of: 'changes-unread', members }),
+    ),
+    ...whereTrue(
+      snaps,
+      ({ facts }) => facts.instances === null,
+      'probe-incomplete',
+      (members) => ({ of: 'processes-unread', members }),
     ),
   ];
 }

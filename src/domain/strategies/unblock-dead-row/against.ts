@@ -49,6 +49,12 @@ function guardDead(view: PlannerView): readonly Reason[] {
       'member-not-dead',
       (members) => ({ of: 'heard-of', members }),
     ),
+    ...whereTrue(
+      unreached,
+      ({ row }) => row?.heartbeatMs === null,
+      'member-not-dead',
+      (members) => ({ of: 'heartbeat-unread', members }),
+    ),
   ];
 }
 

@@ -120,6 +120,9 @@ function guardBuckets({ reached }: PlannerView, { target }: Move): readonly Reas
   const [major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(version) ?? []).slice(1).map(Number);
   const [from, since] = NO_LOCAL_BUCKETS;
   const refuses = major > from || (major === from && minor >= since);
+  if (refuses && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
+    return [{ code: 'probe-incomplete', says: { of: 'buckets-unread' } }];
+  }
   return when(refuses && buckets > 0, 'local-buckets', { of: 'local-buckets', buckets, version });
 }
 

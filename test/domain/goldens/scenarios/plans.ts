@@ -39,7 +39,7 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-patch-in-place-blind',
     about: 'All crash-loop behind; settings, autostart and instances could not be read',
-    observation: downgradedAll(everywhere({ ...BLIND, instances: null })),
+    observation: downgradedAll(everywhere(BLIND)),
     asks: [STOP, { ...STOP, instances: 'stop' }],
   },
   {

@@ -1,0 +1,72 @@
+/**
+ * An upgrade that is aborted stays where it is. The channel offers the new build, so a member whose store opened too early would refresh
+ * itself. `LOCKSTEP_ABORTS` is the number of aborts during the first installation.
+ */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
+import { fetchPair, startLab } from './lab.ts';
+import { cleanUpTest, newDirectory } from './support/cluster.ts';
+import { describeEnd, holdConsole, lastOf } from './support/console.ts';
+
+const [OLD, NEW] = ['502', '503'];
+/** LXD refreshes a member that is behind within a minute. Only time can show that it does not. */
+const OBSERVED_MS = 120_000;
+const AT_FIRST_INSTALL = Number(process.env['LOCKSTEP_ABORTS'] ?? 1);
+
+let lab;
+beforeAll(async () => {
+  await fetchPair();
+  lab = await startLab({ members: 3 });
+});
+afterEach(cleanUpTest);
+afterAll(() => lab.down());
+
+const onEach = (command) => Promise.all(lab.members.map(({ name }) => lab.must(name, command)));
+
+/** Sets the flag that `abort` sets. The held console owns the data directory, so no second one can type the command. */
+function requestAbort(data) {
+  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+  database.exec("UPDATE run SET abort_requested_by = 'alice'");
+  database.close();
+}
+
+test.each([
+  { stage: '1-back-up', installed: 0 },
+  { stage: '2-check-staged', installed: 0 },
+  { stage: '3-prepare-upgrade', installed: 0 },
+  ...Array.from({ length: AT_FIRST_INSTALL }, () => ({ stage: '4-install-staged', installed: 1 })),
+  { stage: '5-check-upgraded', installed: 1 },
+  { stage: '6-install-staged', installed: 3 },
+  { stage: '7-await-ready', installed: 3 },
+  { stage: '8-tidy-upgrade', installed: 3 },
+])('aborted during $stage, no member changes by itself (case %#)', async ({ stage, installed }) => {
+  const data = newDirectory();
+  await lab.reset();
+  await Promise.all(lab.members.map(({ name }) => lab.offer(name, NEW)));
+  const commands = ['upgrade lab', '/as bob', 'approve'];
+  const held = await holdConsole(
+    { config: lab.configPath, data, as: 'alice', commands },
+    { failpoint: 'after-intent', step: stage },
+  );
+  requestAbort(data);
+  const end = await held.release();
+  const { state, steps } = lastOf(end, 'run');
+  expect(state, describeEnd(end)).toBe('aborted');
+  const upgraded = steps
+    .filter((step) => step.id.endsWith('install-staged') && step.state === 'done')
+    .map(({ member }) => member);
+  expect(upgraded).toHaveLength(installed);
+
+  await sleep(OBSERVED_MS);
+  expect(await onEach('readlink /snap/lxd/current')).toEqual(
+    lab.members.map(({ name }) => (upgraded.includes(name) ? NEW : OLD)),
+  );
+  const stores = await onEach(
+    'echo $(snap get system store.access 2>/dev/null) $(systemctl is-active lockstep-store.timer)',
+  );
+  // A closed store always has its timer. With all members upgraded, it depends on whether LXD was ready.
+  const allowed = { 0: ['inactive'], 1: ['offline active'], 3: ['inactive', 'offline active'] }[installed];
+  for (const store of stores) expect(allowed).toContain(store);
+});
