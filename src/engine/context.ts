@@ -16,7 +16,7 @@ export interface RunContext {
   readonly lease: Lease;
 }
 
-export interface Lease {
+interface Lease {
   /** The deadline of the granted lease, in ms; 0 before the admission and after a release or loss. */
   until: number;
   /** The same, but kept after a release: the final commit is still retried until then. */

@@ -43,13 +43,13 @@ export async function endRun(context: RunContext, ending: Ending): Promise<Run> 
 export async function pauseRun(
   context: RunContext,
   why: readonly RunSays[],
-  { entries = [], next }: { readonly entries?: readonly NewTimelineEntry[]; readonly next?: readonly RunSays[] } = {},
+  { entries = [], next }: { readonly entries?: readonly NewTimelineEntry[]; readonly next?: RunSays } = {},
 ): Promise<Run> {
   const { journal, id } = context;
   const run = await context.journal.read();
   const patches = await removeOwnPatch(context, run);
   const left = [...patches, ...leftBy(run, { isEnding: false })];
-  const explanation = [...why, ...left, ...(await describeLease(context)), ...(next ?? [nextVerdict(run)])];
+  const explanation = [...why, ...left, ...(await describeLease(context)), next ?? nextVerdict(run)];
   await context.deps.failpoints.hit('before-end');
   const moved = await journal.move({
     from: ['running'],
@@ -65,7 +65,7 @@ export async function pauseRun(
 /** For a `running` run that may not continue. */
 export function stopDenied(context: RunContext, run: Run, denied: Denied): Promise<Run> {
   if (isHopeless(run, denied)) return endAsStale(context, run, denied.why);
-  return pauseRun(context, denied.why, { next: nextAfterDenial(run, denied, null) });
+  return pauseRun(context, explainDenial(denied), { next: nextAfterDenial(run, denied, null) });
 }
 
 /** Only a new plan helps, and the run has no change that a person would have to decide about. */
@@ -73,16 +73,16 @@ export function isHopeless(run: Run, { remedy }: Denied): boolean {
   return remedy === 'new-plan' && !hasSentChange(VERBS, run);
 }
 
+/** A missing approval comes first, because a card or a notification may show only the beginning. */
+export function explainDenial({ remedy, why }: Denied): readonly RunSays[] {
+  return remedy === 'approval' || remedy === 'new-approval' ? [{ code: 'needs-approval' }, ...why] : why;
+}
+
 /** `retry`: the request to carry out once the run is approved. */
-export function nextAfterDenial(
-  run: Run,
-  { remedy }: Denied,
-  retry: RunSays<'approve-again'>['retry'],
-): readonly RunSays[] {
-  if (remedy === 'retry') return [nextVerdict(run)];
-  if (remedy === 'new-plan') return [{ code: 'abort-and-plan', run: run.id, cluster: run.cluster }];
-  const isLeaseLost = remedy === 'new-approval';
-  return [{ code: 'needs-approval' }, { code: 'approve-again', run: run.id, isLeaseLost, retry }];
+export function nextAfterDenial(run: Run, { remedy }: Denied, retry: RunSays<'approve-again'>['retry']): RunSays {
+  if (remedy === 'retry') return nextVerdict(run);
+  if (remedy === 'new-plan') return { code: 'abort-and-plan', run: run.id, cluster: run.cluster };
+  return { code: 'approve-again', run: run.id, isLeaseLost: remedy === 'new-approval', retry };
 }
 
 /** Ends a run that has changed nothing and was not admitted. */

@@ -11,7 +11,7 @@ import { canonicalJson } from '../domain/base/canonical.ts';
 import { pauseReasons } from '../domain/run/admission.ts';
 import type { NewTimelineEntry } from '../domain/timeline/timeline.ts';
 import { admit } from './admission.ts';
-import { endAsStale, isHopeless, nextAfterDenial } from './end.ts';
+import { endAsStale, explainDenial, isHopeless, nextAfterDenial } from './end.ts';
 import type { Denied } from './ending.ts';
 import type { RunContext } from './context.ts';
 import { leftBy } from '../domain/run/left-behind.ts';
@@ -63,17 +63,15 @@ async function refuseResume(context: RunContext, run: Run, request: ResumeReques
   if (isHopeless(run, denied)) return endAsStale(context, run, denied.why);
   const { journal } = context;
   const { verdict, by, step, member } = request;
-  const refusal: readonly RunSays[] = [
-    { code: 'not-resumed', why: denied.why },
-    ...nextAfterDenial(run, denied, verdict === 'retry' ? { by, step, member } : null),
-  ];
+  const refusal: RunSays = { code: 'not-resumed', why: explainDenial(denied) };
+  const next = nextAfterDenial(run, denied, verdict === 'retry' ? { by, step, member } : null);
   const repeated = new Set(denied.why.map(topicOf));
   const reasons = pauseReasons(run).filter((says) => !repeated.has(topicOf(says)));
   const moved = await journal.move({
     from: ['paused'],
     to: 'paused',
-    explanation: [...refusal.slice(0, -1), ...reasons, ...refusal.slice(-1)],
-    entries: [journal.entry('run-paused', [{ code: 'about', run: run.id }, ...refusal])],
+    explanation: [refusal, ...reasons, next],
+    entries: [journal.entry('run-paused', [{ code: 'about', run: run.id }, refusal, next])],
   });
   return moved.run;
 }

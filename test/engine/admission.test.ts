@@ -125,6 +125,7 @@ describe('a new approval', () => {
 
   test('can be given with a button', async () => {
     const run = await waitsForApproval();
+    expect(system.answers).toContainEqual({ kind: 'refusal', code: 'approval-required' });
     expect(labelsOf(run)).toEqual(['Approve', 'Stop here', 'Details']);
     await system.press('bob', system.buttons(run)[0].token);
     await system.settle();
@@ -151,6 +152,7 @@ describe('a new approval', () => {
     setAll({ row: 387, daemon: 'serving' });
     expect(await expectRefused('alice', 'resume retry')).not.toContain('approve-again');
     expect(system.markers.held.size).toBe(0);
+    expect(system.answers).toContainEqual({ kind: 'refusal', code: 'not-admitted' });
   });
 
   test('resumes nothing that nobody asked for, and expires', async () => {

@@ -5,6 +5,7 @@ import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 import { staged } from '../support/staged.ts';
 import { whyOf } from '../support/why.ts';
+import { runMessage } from '../../src/chat/views/run.ts';
 
 /** All serve with 5.21.2, and 5.21.3 lies ready. */
 function anUpgrade(): Promise<Rig> {
@@ -102,6 +103,21 @@ test.each([
     expect(whyOf(run)).not.toMatch(/retry|abort this run/i);
   },
 );
+
+test('the card of an upgrade that was aborted half way shows both commands and their deadline', async () => {
+  const rig = await anUpgrade();
+  rig.world.onExec = async (sent) => {
+    if (sent !== 'install-staged@m1') return;
+    await rig.store.requestAbort({
+      run: RUN,
+      by: 'console:alice (OS user root)',
+      at: rig.time.clock.nowMs(),
+      entries: [],
+    });
+  };
+  const card = JSON.stringify(runMessage({ run: await rig.runner.start(RUN), now: 0, actions: [] }));
+  expect(card).toMatch(/Within 30 min.*upgrade prod.*upgrade prod --to 30131/);
+});
 
 test('killed before it tidies up, the next process does that without waiting for the limit of the step', async () => {
   const rig = await anUpgrade();

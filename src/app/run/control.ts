@@ -33,6 +33,7 @@ import { recordRefusal } from '../call/refused-attempt.ts';
 import { waitForRun } from '../call/wait.ts';
 import { tidyStaged } from './staged.ts';
 import { type Phrase, lxd } from '../../domain/base/phrase.ts';
+import { resumeRun } from './resume.ts';
 
 /** States in which nothing of it is being worked on, so that it can end at once. */
 const AT_REST = ['awaiting-approval', 'approved', 'paused'] as const;
@@ -106,16 +107,9 @@ export async function resume(call: Call, run: Run, verdict: Verdict): Promise<vo
   const role = isWeighty ? await mayVouch(call, run) : mayControl(call, run);
   const against = role ?? notPaused(run) ?? (missing || !takesVerdict(run, asked) ? notOpen(run) : null);
   if (against !== null) return refuse(call, title, against);
-  call.handles(run.id);
   await showAtConsole(call, run.id);
-  await call.deps.runs.resume({
-    run: run.id,
-    ...asked,
-    by: describePerson(call.person),
-    ...(isWeighty ? {} : { onlyLight: true }),
-  });
-  call.deps.outbox.kick();
-  if (verdict.wait) await waitForRun(call, run.id);
+  const request = { run: run.id, ...asked, by: describePerson(call.person) };
+  await resumeRun(call, isWeighty ? request : { ...request, onlyLight: true }, verdict);
 }
 
 /** Answers at once for a run on which nobody works: it waits for a person, and so would this. */

@@ -7,19 +7,18 @@ import { nextVerdict, type ApprovalRecord, type Run } from '../../domain/run/run
 import type { RunSays } from '../../domain/says/run.ts';
 import { approvedAlreadyWords, needsAnotherWords, reapprovedWords } from '../../words/answers/decisions.ts';
 import type { Call } from '../call/call.ts';
-import { confirmDecision, showAtConsole } from '../call/card-place.ts';
+import { showAtConsole } from '../call/card-place.ts';
 import { entryBy } from '../call/entries.ts';
 import { checkApprovals, findStanding, saveRenewalGiver } from '../call/givers.ts';
 import { announce } from '../call/milestones.ts';
-import { waitForRun } from '../call/wait.ts';
 import { refuseDecision } from './refuse-decision.ts';
+import { resumeRun } from './resume.ts';
+import { message, nextCommand, text } from '../../chat/build.ts';
 
 interface Reapproval {
   readonly renewal: RunSays<'approve-again'>;
   readonly breakGlass: string | null;
   readonly wait: boolean;
-  /** Null if the command was typed. */
-  readonly tokenHash: string | null;
 }
 
 /** The caller has checked that this person may approve the run now. */
@@ -39,15 +38,10 @@ export async function reapprove(call: Call, cluster: ClusterConfig, run: Run, re
   const { retry } = renewal;
   if (isApproved && retry === null) await offerResume(call, run);
   deps.outbox.kick();
-  if (request.tokenHash === null) {
-    const words = isApproved ? reapprovedWords(run.id, { resumes: retry !== null }) : needsAnotherWords(run.id);
-    await confirmDecision(call, run.id, words);
-  }
-  if (!isApproved || retry === null) return;
-  call.handles(run.id);
-  await deps.runs.resume({ run: run.id, verdict: 'retry', ...retry });
-  deps.outbox.kick();
-  if (request.wait) await waitForRun(call, run.id);
+  const words = isApproved ? reapprovedWords(run.id, { resumes: retry !== null }) : needsAnotherWords(run.id);
+  const next = isApproved && retry === null ? [nextCommand(`resume ${run.id} retry`)] : [];
+  await call.tell({ message: message(words, 'neutral', [text(words), ...next]), data: null });
+  if (isApproved && retry !== null) await resumeRun(call, { run: run.id, verdict: 'retry', ...retry }, request);
 }
 
 async function recordApproval(

@@ -32,8 +32,8 @@ function changeOf(run: Run, restored: RunSays<'restored'>, now: number): StateCh
     to === 'stale'
       ? [restored, { code: 'draft-again', cluster: run.cluster, strategy: run.strategy }]
       : [
-          restored,
           { code: 'needs-approval' },
+          restored,
           ...pauseReasons(run).filter(({ code }) => code !== 'restored'),
           { code: 'approve-again', run: run.id, isLeaseLost: true, retry: null },
         ];

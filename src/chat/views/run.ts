@@ -34,6 +34,7 @@ import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
 import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
 import { phraseText, startOf } from '../../domain/base/phrase.ts';
 import { strategyWords } from '../../words/strategies.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -86,7 +87,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MOST_EXPLA
   return [
     ...barBlocks(run, now),
     ...appointmentBlocks(run),
-    ...explanationBlocks(run, lines),
+    ...explanationBlocks(run, isSplit(run) ? Math.max(lines, SPLIT_EXPLANATION) : lines),
     ...givenUpBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
@@ -95,6 +96,12 @@ export function progressBlocks(run: Run, now: number, lines: number = MOST_EXPLA
 
 /** Lines that an explanation may take on a card. */
 const MOST_EXPLANATION = 5;
+/** After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline. */
+const SPLIT_EXPLANATION = 8;
+
+function isSplit({ explanation }: Run): boolean {
+  return explanation?.some((says) => says.code === 'upgrade-split' && says.hasEnded === true) === true;
+}
 
 function appointmentBlocks(run: Run): readonly Block[] {
   if (!isAppointed(run)) return [];
@@ -214,12 +221,12 @@ function commandsAfterRun(run: Run): readonly string[] {
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':
-      return [`approve ${run.id}${takesGlass(run.plan) ? ' --break-glass "reason"' : ''}`, `reject ${run.id}`];
+      return [approveCommand(run), `reject ${run.id}`];
     case 'approved':
     case 'running':
       return [`wait ${run.id}`, `abort ${run.id}`];
     case 'paused':
-      return [`runs ${run.id}`, `resume ${run.id} retry`, `abort ${run.id}`];
+      return [`runs ${run.id}`, ...commandsToContinue(run), `abort ${run.id}`];
     case 'succeeded':
     case 'rolled-back':
       return [`status ${run.cluster}`, `timeline ${run.cluster}`];
@@ -235,6 +242,15 @@ function commandsAfterRun(run: Run): readonly string[] {
     default:
       return assertNever(run.state);
   }
+}
+
+function approveCommand(run: Run): string {
+  return `approve ${run.id}${takesGlass(run.plan) ? ' --break-glass "reason"' : ''}`;
+}
+
+function commandsToContinue(run: Run): readonly string[] {
+  if (findApprovalRequest(run) !== undefined) return [approveCommand(run)];
+  return run.explanation?.some((says) => says.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
 }
 
 /** Break-glass stays loud: also a good end leaves a member to see to. */

@@ -50,6 +50,8 @@ export const REFUSAL_CODES = [
   'own-approval',
   'console-approval-disallowed',
   'already-decided',
+  'approval-required',
+  'not-admitted',
   'expired',
   'stale',
   'outside-change-window',

@@ -21,6 +21,11 @@ export function runWords(says: readonly RunSays[]): string {
   return says.map((one) => phraseText(isWay(one) ? phrase`Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
 }
 
+/** What to do next about the run, without `Next:`. */
+export function nextStepWords({ explanation }: Pick<Run, 'explanation'>): Phrase {
+  return joined((explanation ?? []).filter(isWay).map(wayWords), ' ');
+}
+
 /** Why the run stands where it does, with what to do next. */
 export function explanationWords({ explanation }: Pick<Run, 'explanation'>): string | null {
   return explanation === null ? null : runWords(explanation);
@@ -200,7 +205,7 @@ const WORDS: WordsFor<SentenceCode> = {
   'digest-differs': () => 'What is stored is not what was approved: its digest differs.',
   changed: ({ changed }) => changedWords(changed),
   misfit: ({ misfit }) => misfitWords(misfit),
-  'not-resumed': ({ why }) => joined(['The run was not resumed, and no step was sent.', ...why.map(sentenceOf)], ' '),
+  'not-resumed': ({ why }) => joined(['Not resumed.', ...why.map(sentenceOf)], ' '),
   'needs-approval': () => 'It needs a new approval to continue.',
   'ready-to-resume': () => 'The run has a new approval and can be resumed.',
   'no-change-recorded': () => 'No change by this run is on record.',
@@ -297,7 +302,7 @@ function splitWords({ cluster, have, lack, revision, hasEnded }: RunFacts['upgra
   const back = lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
   const limit = 'Decide within half an hour: then LXD may refresh itself.';
   return hasEnded === true
-    ? phrase`${split} Roll back with ${back}, or finish with ${lxd(`upgrade ${cluster}`)}. ${limit}`
+    ? phrase`${split} Within 30 min, finish with ${lxd(`upgrade ${cluster}`)} or roll back with ${back}, or LXD may refresh itself.`
     : phrase`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
 }
 
