@@ -9,6 +9,7 @@ import { notReloadedWords, scheduleCancelledWords } from '../words/cli/service.t
 import { reload, type Reloaded, type ReloadParts } from './reload.ts';
 import { writeReloadNote } from './reload-note.ts';
 import type { Service } from './service.ts';
+import type { Run } from '../domain/run/run.ts';
 
 export interface ReloadingOptions {
   readonly config: Config;
@@ -47,12 +48,20 @@ export function createReloading(options: ReloadingOptions): Reloading {
         running.reconfigured();
       }
       options.onReload(taken.ok ? config : null);
-      const cancelled = taken.ok ? await running.lockstep.reviewScheduled() : [];
+      const cancelled = taken.ok ? await reviewScheduled(running) : [];
       tell({ ok: taken.ok, lines: [...taken.lines, ...cancelled.map(scheduleCancelledWords)] });
     } catch (cause) {
       log.error('the configuration could not be reloaded', {}, cause);
       tell({ ok: false, lines: [notReloadedWords(true)] });
     }
+  }
+
+  /** A failure here does not undo the reload. The runs are checked again before they start. */
+  function reviewScheduled({ lockstep }: NonNullable<typeof service>): Promise<readonly Run[]> {
+    return lockstep.reviewScheduled().catch((cause: unknown) => {
+      log.error('the scheduled runs could not be checked after a reload', {}, cause);
+      return [];
+    });
   }
 
   function tell({ ok, lines }: Pick<Reloaded, 'ok' | 'lines'>): void {

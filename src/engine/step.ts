@@ -48,6 +48,8 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
       if (told && tries === 0) context.again.add(step.key);
       return state;
     }
+    const { clock } = context.deps;
+    const sentAt = clock.monotonicMs();
     const sent = await sendStep(context, run, step);
     await context.deps.failpoints.hit('after-exec', step);
     run = await recordSent(context, intended, step, sent);
@@ -57,7 +59,9 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
       await context.deps.timers.sleep(RECONNECT_PAUSE_MS, context.draining);
       continue;
     }
-    const lost = await settleLost(context, run, step, recordOf(run, step));
+    // A wall clock that jumped forward must not shorten the wait for a command that may still be running.
+    const startedAt = clock.nowMs() - (clock.monotonicMs() - sentAt);
+    const lost = await settleLost(context, run, step, { ...recordOf(run, step), startedAt });
     if (lost.kind !== 'not-done') return lost.kind;
     run = lost.run;
   }

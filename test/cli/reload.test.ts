@@ -4,6 +4,9 @@ import { reload } from '../../src/cli/reload.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { aDraft, aRun } from '../contract/store-fixtures.ts';
 import { goodYaml, load, requireConfig } from '../config/support.ts';
+import { createReloading } from '../../src/cli/reloading.ts';
+import { SILENT } from '../support/silent-log.ts';
+import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
 const named = (...names) =>
   names.map((name, at) => (at === 0 ? goodYaml() : goodYaml({ 1: '' })).replace('  prod:', `  ${name}:`)).join('');
@@ -71,4 +74,25 @@ test('what is opened once at the start is named', async () => {
   expect(taken.lines.at(-1)).toBe(
     'Counts from the next start of Lockstep: the settings of Discord, LOCKSTEP_LOG_LEVEL.',
   );
+});
+
+test('the answer names a scheduled run that the new configuration cancels', async () => {
+  const said = [];
+  const directory = makeTemporaryDirectory();
+  const explanation = [{ code: 'approvals-lapsed', lapsed: [], counting: 0, required: 1 }];
+  const cancelled = { ...aRun({ state: 'stale' }), explanation };
+  const reloading = createReloading({
+    config,
+    clusters,
+    dataDir: directory.path,
+    read: () => load({ yaml: named('prod', 'test') }),
+    log: SILENT,
+    say: (line) => said.push(line),
+    onReload: () => undefined,
+  });
+  reloading.begin({ lockstep: { store, reviewScheduled: async () => [cancelled] }, reconfigured: () => undefined });
+  reloading.request();
+  await reloading.idle();
+  directory.remove();
+  expect(said.at(-1)).toMatch(new RegExp(`${cancelled.id} .*cancelled.*0 of 1 approvals`));
 });

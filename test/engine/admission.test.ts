@@ -217,3 +217,15 @@ test('an abort during the check of a resume ends the run and releases its lease'
   expect((await type('alice', 'abort')).state).toBe('aborted');
   expect([sentSteps(), system.markers.held.size]).toEqual([sent, 0]);
 });
+
+test('a clock that jumps forward does not shorten the wait for a lost step', async () => {
+  await draft();
+  system.members.faultsOf.set('write-patch', ['late']);
+  await system.type('bob', 'approve');
+  while (!system.gates.standing().includes('exec write-patch')) await system.gates.open(0);
+  await system.gates.open(0);
+  system.setClock(60_000);
+  await system.settle();
+  expect(system.events.filter(({ kind, step }) => kind === 'exec' && step === 'write-patch@m1')).toHaveLength(1);
+  expect((await system.newest()).state).toBe('succeeded');
+});

@@ -189,6 +189,13 @@ if [ -s "$out" ]; then tail -c +6 "$LOCKSTEP_ROOT/store" >>"$out"; else head -c 
     expect(root.calls()).toContain(`snap known --remote snap-revision snap-sha3-384=${key}`);
   });
 
+  test('does not bypass a proxy whose setting could not be read', () => {
+    const root = member();
+    root.standIn('snap', root.read('bin/snap').replace('#!/bin/sh\n', '#!/bin/sh\n[ "$1" != get ] || exit 124\n'));
+    expect(stage(root)).toMatchObject({ status: 'failed', values: { reason: 'snapd' } });
+    expect(downloads(root)).toEqual([]);
+  });
+
   test('counts the buckets that lie on members', () => {
     const root = member();
     root.standIn(
@@ -262,7 +269,8 @@ describe('taking it away', () => {
     expect(unstage(root)).toMatchObject({ status: 'refused', values: { reason: 'in-use' } });
     root.remove(MARKER);
     expect(unstage(root)).toMatchObject({ status: 'done' });
-    expect(root.calls()).toContain('snap unset system store.access');
+    // It is unknown how far that run got, so the store is left to its timer.
+    expect(root.calls()).not.toContain('snap unset system store.access');
     expect(root.calls()).toContain('snap switch lxd --cohort=+');
   });
 });

@@ -7,6 +7,7 @@ import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createProber, type Prober } from '../../src/probe/probe.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
 import { SILENT } from '../support/silent-log.ts';
+import { diagnose } from '../../src/domain/diagnose/index.ts';
 
 const SERVING = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url));
 const NONE = new Uint8Array();
@@ -164,4 +165,10 @@ describe('a member that gives no facts is data', () => {
     expect(memberCalled(observed.members, 'm2')).toMatchObject({ reach, facts: null, host: 'm2.example', port: 22 });
     expect(memberCalled(observed.members, 'm1').reach).toEqual({ kind: 'answered' });
   });
+});
+
+test('a member that is busy with a step is not reported as unreachable', async () => {
+  const { prober } = setUp(() => ({ kind: 'unreachable', reason: 'not sent in time', isBusy: true }));
+  const { findings } = diagnose(await prober.probe(CLUSTER), releaseTable);
+  expect(findings).toMatchObject([{ kind: 'probe-incomplete', severity: 'warning', says: { of: 'busy' } }]);
 });

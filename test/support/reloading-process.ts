@@ -29,7 +29,11 @@ const reloading = createReloading({
 });
 const stop = onSignals({ interrupts: true, onHangup: () => reloading.request() });
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the service that is used
-if (age !== 'old') reloading.begin({ lockstep: { store }, reconfigured: () => say('reconfigured') } as never);
+if (age !== 'old')
+  reloading.begin({
+    lockstep: { store, reviewScheduled: async () => [] },
+    reconfigured: () => say('reconfigured'),
+  } as never);
 const alive = setInterval(() => undefined, 1000);
 stop.addEventListener('abort', () => {
   clearInterval(alive);

@@ -135,6 +135,8 @@ describe('what stands against it', () => {
   test('buckets on members’ disks, from 6.8 on', () => {
     const with68 = staged('6.6', { version: '6.8-abc', localBuckets: 2 });
     expect(codesOf(asked(ready('6.1', '6.6', { m1: with68, m2: with68, m3: with68 })))).toEqual(['local-buckets']);
+    const unread = staged('6.6', { version: '6.8-abc', localBuckets: null });
+    expect(codesOf(asked(ready('6.1', '6.6', { m1: unread, m2: unread, m3: unread })))).toEqual(['probe-incomplete']);
     const with67 = staged('6.6', { version: '6.7-abc', localBuckets: 2 });
     expect(asked(ready('6.1', '6.6', { m1: with67, m2: with67, m3: with67 })).kind).toBe('plan');
   });
