@@ -43,8 +43,11 @@ async function lookEarly(
   { startedAt, attempts }: StepRecord,
 ): Promise<LookVerdict | null> {
   const { deps, draining } = context;
-  const until = (startedAt ?? 0) + (step.effect === 'read' ? 0 : execLimitMs(context, step));
-  if (until <= deps.clock.nowMs()) return null;
+  // Converted once, so that a jump of the wall clock neither shortens nor prolongs the wait.
+  const elapsed = Math.max(0, deps.clock.nowMs() - (startedAt ?? 0));
+  const remaining = (step.effect === 'read' ? 0 : execLimitMs(context, step)) - elapsed;
+  if (remaining <= 0) return null;
+  const until = deps.clock.monotonicMs() + remaining;
   const verb = verbOf(VERBS, step);
   if (verb?.joins) return watch(context, step, until);
   // What an earlier sending left behind would be taken for the effect of this one.
@@ -53,7 +56,7 @@ async function lookEarly(
     const verdict = await lookOnce(context, step);
     if (verdict.kind === 'done') return verdict;
   }
-  const left = until - deps.clock.nowMs();
+  const left = until - deps.clock.monotonicMs();
   if (left > 0) await deps.timers.sleep(left, draining);
   return null;
 }
@@ -61,7 +64,7 @@ async function lookEarly(
 /** A quarter of an hour is not waited for where the member says how far it is. Null when it never did. */
 async function watch(context: RunContext, step: Step, until: number): Promise<LookVerdict | null> {
   const { deps, draining } = context;
-  while (deps.clock.nowMs() < until && !draining.aborted) {
+  while (deps.clock.monotonicMs() < until && !draining.aborted) {
     const verdict = await lookOnce(context, step);
     if (verdict.kind !== 'unknown') return verdict;
     await deps.timers.sleep(WATCH_EVERY_MS, draining);

@@ -31,10 +31,10 @@ export type PlanCheck =
 
 /** Decides whether a difference counts: when two probes in a row agree on it, or, if it may be transient, when it outlasts the limit. */
 export function createDifferenceFilter({ deps }: RunContext): (difference: Difference) => boolean {
-  const until = deps.clock.nowMs() + TRANSIENT_MS;
+  const until = deps.clock.monotonicMs() + TRANSIENT_MS;
   let previous: string | null = null;
   return ({ topic, mayBeTransient }) => {
-    const counts = deps.clock.nowMs() >= until || (!mayBeTransient && topic === previous);
+    const counts = deps.clock.monotonicMs() >= until || (!mayBeTransient && topic === previous);
     previous = topic;
     return counts;
   };

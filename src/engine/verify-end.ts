@@ -3,7 +3,7 @@
  * Success is never assumed from steps that went well.
  */
 import type { Run } from '../domain/run/run.ts';
-import { beginHistory, foldHistory, judgeEnd, verifyLimitMs, type VerifyHistory } from '../domain/verify/index.ts';
+import { beginHistory, foldHistory, judgeEnd, verifyLimitMs } from '../domain/verify/index.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
 import type { RunContext } from './context.ts';
 import { extendLease, hasLease, renewLease, VERIFY_NEED_MS } from './lease.ts';
@@ -24,14 +24,16 @@ export async function verifyEnd(context: RunContext, run: Run): Promise<Ending> 
   await deps.failpoints.hit('before-verify');
   const start = await findStart(deps.store, run);
   const plan = { ...run.plan, baseline: start.baseline };
-  const begun = deps.clock.nowMs();
+  const times = { begun: deps.clock.monotonicMs(), allReady: Infinity };
   let history = beginHistory(start);
   for (;;) {
     const now = await context.journal.read();
     if (draining.aborted) return { kind: 'as-it-is', run: now };
     if (now.abortRequestedBy !== null) return { kind: 'aborted', run: now };
+    const probedAt = deps.clock.monotonicMs();
     const seen = await lookAgain(context);
     history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
+    if (history.allReadyAt !== null) times.allReady = Math.min(times.allReady, probedAt);
     // Such as automatic healing, which goes back when every member serves and never before.
     const due = stepsToDo(context, now).filter(({ stage }) => stage.after === 'verify');
     const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
@@ -50,14 +52,19 @@ export async function verifyEnd(context: RunContext, run: Run): Promise<Ending> 
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return stoppedAt(after, due);
     }
-    if (unmet.some(({ lasting }) => lasting) || isOver(context, history, begun, seen)) return endMissed(unmet);
+    if (unmet.some(({ lasting }) => lasting) || isOver(context, times, seen)) return endMissed(unmet);
     const pause = history.allReadyAt === null ? PROBE_EVERY_MS : PROBE_READY_MS;
     await deps.timers.sleep(pause, draining);
   }
 }
 
-function isOver({ deps }: RunContext, history: VerifyHistory, begun: number, { observation }: Seen): boolean {
-  const now = deps.clock.nowMs();
-  if (history.allReadyAt === null) return now - begun > READY_LIMIT_MS;
-  return now - history.allReadyAt > verifyLimitMs(observation);
+/** On the monotonic clock. `allReady` is infinite until a probe has found every member ready. */
+interface Times {
+  readonly begun: number;
+  readonly allReady: number;
+}
+
+function isOver({ deps }: RunContext, { begun, allReady }: Times, { observation }: Seen): boolean {
+  const now = deps.clock.monotonicMs();
+  return allReady === Infinity ? now - begun > READY_LIMIT_MS : now - allReady > verifyLimitMs(observation);
 }
