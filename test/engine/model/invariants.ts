@@ -101,6 +101,10 @@ function facts(events: readonly Event[]): readonly string[] {
     if (event.kind !== 'state') return [];
     if (event.from === null) drafted.set(event.run, seen);
     if (event.from !== 'approved' || event.to !== 'running' || drafted.get(event.run) === seen) return [];
+    // The planner does not compare the daemons' phases, only the steps that follow from them. A patch file depends on who serves.
+    const writesPatch = event.after.steps.some(({ id }) => id.endsWith('write-patch'));
+    const ignored = writesPatch ? /crash-looping|waiting|stopped/g : /crash-looping|waiting|stopped|serving/g;
+    if (drafted.get(event.run)?.replace(ignored, '') === seen.replace(ignored, '')) return [];
     return [`${event.run} started on other facts: ${seen} instead of ${drafted.get(event.run) ?? 'none'}`];
   });
 }

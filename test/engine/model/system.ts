@@ -99,6 +99,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   let delivery = 0;
   let ids = 0;
   let skew = 0;
+  let setBack = 0;
   let restore: (() => Promise<void>) | null = null;
   const undone: Event[][] = [];
   const clusters = [cluster];
@@ -154,6 +155,9 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   };
 
   async function deliverAll(): Promise<void> {
+    // The time of a card's next delivery is stored, so it waits for a clock that was set back.
+    await advance(setBack);
+    setBack = 0;
     for (let rounds = 0; (await disk.store.pendingCards()) > 0; rounds += 1) {
       if (rounds > MOST_ROUNDS) throw new Error('cards are left that nobody delivers');
       await advance(60_000);
@@ -313,6 +317,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     },
     setClock(byMs) {
       skew += byMs;
+      setBack += Math.max(0, -byMs);
     },
     backUp() {
       const putBack = disk.backUp();
