@@ -8,7 +8,7 @@ import type { Run } from '../domain/run/run.ts';
 import type { ChangedSays } from '../domain/says/changed.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { VERBS } from '../lxd/verbs/index.ts';
-import { changedWords } from '../words/changed.ts';
+import { changedWords, stillCheckingWords } from '../words/changed.ts';
 import type { RunContext } from './context.ts';
 import { lookAgain, planInputOf, type Seen } from './look-again.ts';
 
@@ -51,11 +51,12 @@ export async function checkPlan(
   lease: { readonly isLeaseLost: boolean },
 ): Promise<PlanCheck> {
   const counts = createDifferenceFilter(context);
-  while (!context.draining.aborted) {
+  for (let probes = 1; !context.draining.aborted; probes += 1) {
     const seen = await lookAgain(context);
     const difference = findDifference(context, run, seen, lease);
     if (difference === null) return { kind: 'fits', seen };
     if (counts(difference)) return { kind: 'differs', what: difference.what };
+    if (probes === 2) context.deps.tell(run.id, stillCheckingWords(run.id, TRANSIENT_MS / 1000));
     await waitBetweenProbes(context);
   }
   return { kind: 'draining' };

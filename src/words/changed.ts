@@ -46,3 +46,7 @@ export function misfitWords(misfit: MisfitSays): string {
       return assertNever(misfit);
   }
 }
+
+export function stillCheckingWords(run: string, limitS: number): string {
+  return `Checking whether ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
+}

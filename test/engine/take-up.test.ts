@@ -70,3 +70,10 @@ describe('a run that has changed nothing ends as stale', () => {
     await expectStale(rig, run, /^m1 has the traces of 2-write-patch, .* it is an earlier copy/);
   });
 });
+
+test('a check that takes more than two probes says so once', async () => {
+  const rig = await killed();
+  rig.world.member('m2').facts = { changes: null };
+  await rig.restart().reconcile();
+  expect(rig.told).toEqual([expect.stringContaining('repeats them for up to 90 s')]);
+});

@@ -43,7 +43,7 @@ export const LIVES: readonly Life[] = [
       await (await holdRun(place, ALL_STOPPED)).kill();
       age(place);
       const back = await say(place, 'here', 'bob');
-      return [...expected(back, 'paused', 1), ...(await goOn(place))];
+      return [...expected(back, 'paused', 1), ...(await approveAgain(place))];
     },
   },
   {
@@ -59,7 +59,7 @@ export const LIVES: readonly Life[] = [
       for (const name of ['lockstep.db', 'timeline-head.json'])
         copyFileSync(join(place.dir, 'copy', name), join(place.dir, 'here', name));
       const back = await say(place, 'here', 'bob');
-      return [...expected(back, 'paused', 1), ...(await goOn(place))];
+      return [...expected(back, 'paused', 1), ...(await planAgain(place))];
     },
   },
   {
@@ -79,6 +79,7 @@ export const LIVES: readonly Life[] = [
       return [
         ...expected(taken, 'succeeded', 0),
         ...expected(back, 'paused', 1),
+        ...(await expectRefusedResume(place, 'not-admitted')),
         ...(await wrongAtEnd(place, 'there')),
       ];
     },
@@ -157,9 +158,26 @@ function expected(ended: ConsoleEnd, state: string, code: number): readonly stri
   return [`${found} with exit code ${ended.code}, not ${state} with ${code}: ${describeEnd(ended)}`];
 }
 
-async function goOn(place: Place): Promise<readonly string[]> {
+/** The lease has expired, so the requester alone cannot continue. */
+async function approveAgain(place: Place): Promise<readonly string[]> {
+  const refused = await expectRefusedResume(place, 'approval-required');
+  const approved = await say(place, 'here', 'bob', 'approve');
+  return [...refused, ...expected(approved, 'succeeded', 0), ...(await wrongAtEnd(place, 'here'))];
+}
+
+/** The run's record is incomplete, so only a new plan can finish the recovery. */
+async function planAgain(place: Place): Promise<readonly string[]> {
+  const refused = await expectRefusedResume(place, 'not-admitted');
+  await say(place, 'here', 'alice', 'abort');
+  await draft(place, 'here', '');
+  const approved = await say(place, 'here', 'bob', 'approve');
+  return [...refused, ...expected(approved, 'succeeded', 0), ...(await wrongAtEnd(place, 'here'))];
+}
+
+async function expectRefusedResume(place: Place, code: string): Promise<readonly string[]> {
   const resumed = await say(place, 'here', 'alice', 'resume retry');
-  return [...expected(resumed, 'succeeded', 0), ...(await wrongAtEnd(place, 'here'))];
+  const found = dataOf(resumed, 'refusal').at(-1)?.reasons[0]?.code;
+  return found === code && resumed.code === 1 ? [] : [`resume was not refused as ${code}: ${describeEnd(resumed)}`];
 }
 
 /** By a fresh look: every member serves, and nothing critical is left. */
