@@ -145,7 +145,7 @@ export const COMMANDS: readonly fc.Arbitrary<Command>[] = [
   fc.constantFrom(backUp, restore),
   fc
     .tuple(
-      fc.constantFrom('restore', 'clock', 'time'),
+      fc.constantFrom('restore', 'clock', 'time', 'downtime'),
       fc.integer({ min: 15, max: 45 }),
       fc.constantFrom(['bob', 'carol'], ['bob', 'carol'], ['frank'], ['alice']),
     )

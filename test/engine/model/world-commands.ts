@@ -115,7 +115,11 @@ export const restore: Command = command('restore', async (model, system) => {
 });
 
 /** The way back for a run that has lost its lease, so that sequences often reach it. */
-export function losesLease(how: 'restore' | 'clock' | 'time', steps: number, approvers: readonly string[]): Command {
+export function losesLease(
+  how: 'restore' | 'clock' | 'time' | 'downtime',
+  steps: number,
+  approvers: readonly string[],
+): Command {
   return command(
     `after ${steps} the lease is lost by ${how}; ${approvers.join(', ')} approve`,
     async (model, system) => {
@@ -124,6 +128,7 @@ export function losesLease(how: 'restore' | 'clock' | 'time', steps: number, app
       if (how === 'restore') for (const one of [backUp, goOn(5, 0), restore]) await one.run(model, system);
       else if (how === 'clock') await clockJumps(7_200_000).run(model, system);
       else await system.advance(7_200_000);
+      if (how === 'downtime') await system.crash(system.codeVersion());
       const rest = goOn(LONGEST, 0);
       const back = [
         rest,
