@@ -1,6 +1,6 @@
 /**
  * A run's lease: a marker on every member that keeps other installations out. Only the admission check acquires and grants one. A run
- * that is under way can extend its lease but never take it back, so no step is sent after a loss without another admission.
+ * in progress can extend its lease but never take it back, so no step is sent after a loss without another admission.
  *
  * The lease is released before the run's end is recorded, so that a crash in between repeats the end. A pause keeps it until its deadline.
  */

@@ -16,7 +16,7 @@ type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'c
 /** Members that did not answer are asked again so much later, in ms. */
 const AGAIN_MS = 10 * 60_000;
 
-/** Per store and cluster: the staging or clean-up that is under way. Only one of them works on the members at a time. */
+/** Per store and cluster: the staging or clean-up in progress. Only one of them works on the members at a time. */
 const underWay = new WeakMap<object, Map<ClusterName, Promise<unknown>>>();
 
 function underWayIn(store: object): Map<ClusterName, Promise<unknown>> {
@@ -33,7 +33,7 @@ async function exclusively<T>(store: object, cluster: ClusterName, work: () => P
   return working;
 }
 
-/** Waits for a clean-up that is under way. The staging is recorded before the first member is asked, and nothing is removed during `work`. */
+/** Waits for a clean-up in progress. The staging is recorded before the first member is asked, and nothing is removed during `work`. */
 export function whileStaging<T>(
   { store }: Pick<Deps, 'store'>,
   cluster: ClusterName,

@@ -131,7 +131,7 @@ export function restoredLines(
     ...(aside === null ? [] : [`What was there before is in ${aside}.`]),
     ...stopped.map(({ id, cluster, state }) =>
       state === 'paused'
-        ? `Run ${id} on ${cluster} was under way in the backup. It is paused, and needs a new approval to continue.`
+        ? `Run ${id} on ${cluster} was in progress in the backup. It is paused, and needs a new approval to continue.`
         : `Run ${id} on ${cluster} had changed nothing when the backup was made. It is stale; plan it again if it is still needed.`,
     ),
   ];
