@@ -29,7 +29,7 @@ import { onSignals } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 import { readVersion } from './version.ts';
 import { hasChat } from '../config/tokens.ts';
-import { untilAborted } from '../app/call/abortable.ts';
+import { orStopped } from '../ports/abortable.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
 /** Edits are cheap here, and in their order they tell the story. */
@@ -168,7 +168,7 @@ async function converse(conversation: Conversation): Promise<number> {
       afterwards: afterwardsWords('own'),
     });
   } else {
-    await untilAborted(reconciled, stop);
+    await orStopped(reconciled, stop);
     await runPiped(process.stdin, session, stop);
   }
   if (stop.aborted) {

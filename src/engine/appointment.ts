@@ -16,7 +16,7 @@ export function isAhead({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
 }
 
-/** Ends a scheduled run as `stale` now if it could not start at its time, while somebody is awake to plan it again. */
+/** Ends a scheduled run as `stale` now if it could not start at its time, while there is still time to plan it again. */
 export async function reviewScheduled(context: RunContext, run: Run): Promise<Run> {
   const obstacle = await checkStart(context, run, 'all');
   return obstacle === null ? run : endAsStale(context, run, [obstacle]);

@@ -13,7 +13,7 @@ export interface ExecRequest {
   readonly startWithinMs?: number;
   /** Cap in bytes for standard output and for standard error each; what is beyond is dropped and `truncated` says so. Default 1 MiB. */
   readonly maxOutputBytes?: number;
-  /** Of those that wait for a member, the ones without this go first: a look never holds up a step. It must only read: it may be interrupted and run again. */
+  /** Low priority, for probes: it queues behind steps, and may be interrupted and run again. So it must only read. */
   readonly yields?: boolean;
 }
 

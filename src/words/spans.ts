@@ -59,6 +59,8 @@ export function spanFaultWords(fault: MomentFault): string {
       return 'has an invalid UTC offset: write it as in 18:00+01:00';
     case 'remark':
       return 'has text in parentheses that is not understood: write the time in UTC or with its offset, as in 18:00+01:00';
+    case 'not-at-night':
+      return 'says tonight, but names a time during the day: use the 24-hour clock, as in 22:00';
     case 'other-weekday':
       return 'names a weekday that does not match its date: leave one of them out';
     case 'two-days':

@@ -267,7 +267,7 @@ describe('a question decides nothing', () => {
     ['approve r4k2x9a?', 'approve r4k2x9a'],
     ['@Lockstep approve？', 'approve'],
     ['¿approve?', 'approve'],
-    ['approve? --break-glass "is it down?"', 'approve --break-glass "is it down "'],
+    ['approve? --break-glass "is it down?"', 'approve --break-glass "is it down?"'],
     ['abort?', 'abort'],
     ['reject?', 'reject'],
     ['reject ?', 'reject'],

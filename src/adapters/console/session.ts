@@ -11,7 +11,7 @@ import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
 import { TYPED_FAULTS } from '../../words/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
-import { untilAborted } from '../../app/call/abortable.ts';
+import { orStopped } from '../../ports/abortable.ts';
 
 /** What the composition root offers of the running Lockstep. */
 export interface ConsoleBackend {
@@ -62,8 +62,8 @@ export function createSession(options: SessionOptions): ConsoleSession {
   let threw = false;
 
   const settle = async (detached: AbortSignal): Promise<void> => {
-    if (options.waitsForRuns) await untilAborted(backend.runsIdle(), detached);
-    await untilAborted(backend.outboxIdle(), detached);
+    if (options.waitsForRuns) await orStopped(backend.runsIdle(), detached);
+    await orStopped(backend.outboxIdle(), detached);
   };
 
   const answer = async (problem: Problem): Promise<void> => {

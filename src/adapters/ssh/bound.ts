@@ -39,16 +39,3 @@ export async function withBound<T>(
 async function abortAfter(timers: Timers, ms: number, work: AbortController, done: AbortSignal): Promise<void> {
   if ((await timers.sleep(ms, done)) === 'elapsed') work.abort('expired' satisfies StopReason);
 }
-
-/** The promise's value, or `undefined` as soon as the signal fires. What the promise becomes later is not looked at. */
-export async function orStopped<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  if (signal.aborted) {
-    void promise.catch(() => undefined);
-    return undefined;
-  }
-  return await new Promise<T | undefined>((resolve, reject) => {
-    const stop = (): void => resolve(undefined);
-    signal.addEventListener('abort', stop, { once: true });
-    void promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
-  });
-}

@@ -13,7 +13,7 @@ import { type Result, err, ok } from '../../domain/base/result.ts';
 import { CONNECT_FAULTS, connectionFailedWords, lossWords } from '../../words/ssh/connect.ts';
 import { LOGIN_FAULTS } from '../../words/ssh/login.ts';
 import { algorithmsWith } from './algorithms.ts';
-import { orStopped } from './bound.ts';
+import { orStopped } from '../../ports/abortable.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
 import type { Credentials } from './credentials.ts';
 import type { HostCheck } from './host-check.ts';

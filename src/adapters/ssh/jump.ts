@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import type { SshSettings } from '../../domain/facts/cluster.ts';
 import { type Result, err, ok } from '../../domain/base/result.ts';
 import { CONNECT_FAULTS, JUMP_FAULTS } from '../../words/ssh/connect.ts';
-import { orStopped } from './bound.ts';
+import { orStopped } from '../../ports/abortable.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { Connection } from './connection.ts';
 import { messageOf } from './remote-text.ts';

@@ -1,7 +1,7 @@
 /** The order of one member's commands: one at a time, and those that yield come last. */
 import type { Timers } from '../../ports/system.ts';
 import type { ExecRequest } from '../../ports/transport.ts';
-import { orStopped } from './bound.ts';
+import { orStopped } from '../../ports/abortable.ts';
 
 export interface Turn {
   /** Fires when a step can wait no longer for this command, which yields. */

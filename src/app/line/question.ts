@@ -16,7 +16,14 @@ export function findQuestion(line: string, { command, values }: ParsedLine): Pro
     return type.kind === 'text' && place !== 'argument' && isSentence ? [value] : [];
   });
   if (countMarks(line) <= countMarks(sentences.join(' '))) return null;
-  const plain = line.replace(MARK, ' ').replace(/\s+/g, ' ').trim();
+  // The suggested command keeps a reason as it was typed.
+  const kept = sentences.map((sentence) => ({ from: line.lastIndexOf(sentence), length: sentence.length }));
+  const isKept = (at: number): boolean =>
+    kept.some(({ from, length }) => from !== -1 && at >= from && at < from + length);
+  const plain = line
+    .replace(MARK, (mark, at: number) => (isKept(at) ? mark : ' '))
+    .replace(/\s+/g, ' ')
+    .trim();
   return { code: 'bad-argument', text: questionWords(command.name), next: bare(plain) };
 }
 

@@ -82,7 +82,7 @@ function parseMoment(text: string, now: number, direction: Direction): Result<nu
     return err({ of: 'no-such-offset' });
   if (time !== undefined && remark !== undefined && !isRedundant(remark, { hasOffset: sign !== undefined }))
     return err({ of: 'remark' });
-  if (/\btonight\b/.test(lower) && Number(hours) >= 7 && Number(hours) < 17) return err(NO_MOMENT);
+  if (/\btonight\b/.test(lower) && Number(hours) >= 7 && Number(hours) < 17) return err({ of: 'not-at-night' });
   const ofDay = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
   const offset = Number(`${sign ?? ''}1`) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * 60_000;
   const date = plain.replace(time ?? '', ' ').replace(/^[\s,]+|[\s,]+$/g, '');

@@ -35,7 +35,7 @@ const BUILD_FACTS: ReadonlySet<PlanFact['of']> = new Set(['build', 'extensions',
 const INSTALLS: ReadonlySet<StepKind> = new Set(['refresh', 'install-staged']);
 const STOPS: ReadonlySet<StepKind> = new Set(['stop-serving', 'stop-not-ready', 'stop-plain']);
 
-/** Null if the steps fit. `isLeaseLost`: somebody else may have worked on the cluster since the last step. */
+/** Null if the steps fit. `isLeaseLost`: another installation or an operator may have changed the cluster since the last step. */
 export function findMisfit(
   run: Run,
   probe: ProbeResult,

@@ -10,6 +10,6 @@ export type SpanFault =
 export type MomentFault =
   | SpanFault
   | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'twelve-hours' | 'zone-name' | 'no-time' | 'no-such-day' }
-  | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' }
+  | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' }
   /** `12/11/2026`: both readings, as `2026-12-11`. */
   | { readonly of: 'two-days'; readonly one: string; readonly other: string };

@@ -15,7 +15,7 @@ export const holdRefreshes: Verb<Call> = {
   look,
 };
 
-/** The mark stays while it is unknown whether the hold was set: without it, our hold would pass for somebody else's. */
+/** The mark stays while it is unknown whether the hold was set: without it, our hold would later be treated as an operator's, and never released. */
 function text(): Body {
   return {
     uses: [],

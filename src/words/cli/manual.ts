@@ -12,7 +12,7 @@ export const MANUAL: readonly ManualEntry[] = [
     brief: 'Type commands here.',
     more:
       'Where a service has the data directory it attaches to it. With neither --config nor a service it opens a ' +
-      'rehearsal cluster: simulated members on this machine; --fresh begins it anew.',
+      'rehearsal cluster: simulated members on this machine; --fresh begins it anew. A rehearsal refuses a data directory that holds real clusters.',
   },
   {
     usage: 'demo [--data DIR]',
@@ -59,7 +59,7 @@ export const MANUAL: readonly ManualEntry[] = [
   {
     usage: 'restore FILE [--data DIR]',
     brief: 'Puts such a file back while Lockstep is stopped.',
-    more: 'What was there is set aside, and runs that were under way are paused.',
+    more: 'The previous data is set aside. No run of the backup continues without a new approval.',
   },
   {
     usage: 'rehearsal --scenario NAME --dir DIR [--fresh]',
