@@ -1,17 +1,24 @@
-/** Stop a run after the step that is under way. */
+/** Stop a run after the step that is under way, or the staging of an upgrade. */
+import { requireCluster } from '../src/app/call/clusters.ts';
+import { argument, defineCommand, option } from '../src/app/call/registry.ts';
 import { abort as abortRun } from '../src/app/run/control.ts';
-import { argument, defineCommand } from '../src/app/call/registry.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
+import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/app/upgrade/preparations.ts';
 
 export const abort = defineCommand({
   name: 'abort',
   summary: 'Stops a run after the step that is under way. What is done stays done.',
-  params: { run: argument({ kind: 'run' }, 'Which run; without it the only one under way.') },
+  params: {
+    run: argument({ kind: 'run' }, 'Which run; without it the only one under way.'),
+    staging: option({ kind: 'cluster' }, 'Instead of a run: the download for an upgrade of this cluster.'),
+  },
   role: 'operate',
-  examples: ['abort', 'abort r4k2x9a'],
+  examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],
   meantBy: ['stop', 'cancel'],
   decides: () => true,
-  handle: async (call, { run }) => {
+  handle: async (call, { run, staging }) => {
+    if (staging !== null) return abortPreparation(call, requireCluster(call.deps, staging));
+    if (run === null && listPreparing(call).length > 0) return abortOnlyPreparation(call);
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
     const chosen = await chooseRun(call, { id: run, fits, command: 'abort' });
     if (!chosen.ok) await call.tell(chosen.error);

@@ -2,7 +2,7 @@
 import { requireCluster } from '../src/app/call/clusters.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
 import { WINDOW } from '../src/app/run/start-time.ts';
-import { upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
+import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
 
 export const upgrade = defineCommand({
   name: 'upgrade',
@@ -10,15 +10,24 @@ export const upgrade = defineCommand({
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'which cluster.'),
     to: option(
-      { kind: 'text', placeholder: '<version|revision>' },
+      { kind: 'text', placeholder: '<version|revision|channel>' },
       'Where to; without it the newest of the channel that the members track.',
     ),
     at: option({ kind: 'moment', or: [WINDOW] }, 'Approved now, run then: a moment in UTC, or the next change window.'),
     reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
+    'dry-run': option({ kind: 'flag' }, 'Show the target and the channel. Downloads nothing.'),
   },
   role: 'operate',
   form: ['cluster', 'to', 'at', 'reason'],
-  examples: ['upgrade prod', 'upgrade prod --to 5.21.4', 'upgrade prod --at "tue 02:00" --reason "monthly update"'],
+  examples: [
+    'upgrade prod',
+    'upgrade prod --to 5.21.4',
+    'upgrade prod --to 6/stable --dry-run',
+    'upgrade prod --at "tue 02:00" --reason "monthly update"',
+  ],
   meantBy: ['update', 'refresh'],
-  handle: (call, { cluster, ...request }) => upgradeCluster(call, requireCluster(call.deps, cluster), request),
+  handle: (call, { cluster: name, 'dry-run': isDryRun, ...request }) => {
+    const cluster = requireCluster(call.deps, name);
+    return isDryRun ? previewUpgrade(call, cluster, request.to) : upgradeCluster(call, cluster, request);
+  },
 });

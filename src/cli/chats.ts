@@ -61,8 +61,8 @@ async function loadDiscord(
   return createDiscordChat({
     ...discord,
     get channels() {
-      return clusters.flatMap(({ name, channels: { discord: channel } }) =>
-        channel === null ? [] : [{ cluster: name, channel }],
+      return clusters.flatMap(({ name, channels: { discord: channel }, notify = [], roles }) =>
+        channel === null ? [] : [{ cluster: name, channel, mentioned: [...notify, ...roles.approvers] }],
       );
     },
     commands: COMMANDS,

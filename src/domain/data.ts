@@ -70,6 +70,16 @@ export interface CheckData {
   readonly reasons: readonly string[];
 }
 
+/** `upgrade --dry-run`. `hold` is null where the version is not known before the download; `channel` is null where it stays. */
+export interface UpgradePreviewData {
+  readonly kind: 'upgrade-preview';
+  readonly cluster: string;
+  readonly version: string | null;
+  readonly channel: string | null;
+  readonly hold: boolean | null;
+  readonly members: readonly { readonly name: string; readonly revision: string; readonly download: boolean }[];
+}
+
 export interface PlanData {
   readonly kind: 'plan';
   /** Null with `--dry-run`. */
@@ -260,6 +270,7 @@ export type Data =
   | StatusData
   | ExplanationData
   | CheckData
+  | UpgradePreviewData
   | PlanData
   | RefusalData
   | RunData

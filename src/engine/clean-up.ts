@@ -6,8 +6,8 @@ import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { execLimitMs, type Sent, sendCleanup, sendLook } from './send.ts';
-import { isPartlyInstalled, storeLeftClosed } from '../domain/run/left-behind.ts';
-import { KEEP_STORE_CLOSED } from '../lxd/texts/upgrade.ts';
+import { isPartlyInstalled, leftByTidying } from '../domain/run/left-behind.ts';
+import { KEEP_STORE_CLOSED } from '../lxd/texts/store.ts';
 import type { RunContext } from './context.ts';
 import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 
@@ -58,7 +58,7 @@ export async function tidyUpgrade(context: RunContext, run: Run): Promise<readon
     due.map(async (step) => ({ member: step.member, ...(await sendUnlessDone(context, run, step, settings)) })),
   );
   const left = tidied.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
-  return [...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]), ...storeLeftClosed(tidied)];
+  return [...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]), ...leftByTidying(tidied)];
 }
 
 /** A process that died on its way to the end may have been here before. */

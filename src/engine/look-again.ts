@@ -30,6 +30,7 @@ export function planInputOf({ deps, cluster }: RunContext, run: Run, seen: Seen)
     strategy: run.strategy,
     to: run.plan.to ?? null,
     channel: run.plan.upgrade?.channel ?? null,
+    ...(run.plan.upgrade?.hold === undefined ? {} : { hold: run.plan.upgrade.hold }),
     undo: run.plan.undoes ?? null,
     instances: run.plan.instancesPolicy,
     confirmStop: run.plan.instancesStopped,

@@ -7,6 +7,7 @@ import { stepsOf, type RunStep } from '../domain/run/steps.ts';
 import type { RunContext } from './context.ts';
 import { lookAgain } from './look-again.ts';
 import type { PlanStage } from '../domain/plan/step.ts';
+import { patchAgainWords } from '../words/changed.ts';
 
 const MOST_WRITES = 4;
 
@@ -22,6 +23,7 @@ export async function preparePatchAgain(context: RunContext, run: Run): Promise<
   if (writing.some((step) => step.record.attempts >= MOST_WRITES)) return 'spent';
   const { journal } = context;
   await journal.note([journal.entry('note', { code: 'patch-again' })]);
+  context.deps.tell(run.id, patchAgainWords(run.id));
   const again = [
     ...writing,
     ...steps.filter(({ call }) => call.kind === 'await-patch-consumed' || call.kind === 'await-ready'),

@@ -2,7 +2,7 @@
 import { canonicalJson } from '../domain/base/canonical.ts';
 import type { MemberName } from '../domain/base/ids.ts';
 import { findMisfit } from '../domain/planner/remaining-steps.ts';
-import { stillHolds } from '../domain/planner/still-holds.ts';
+import { mayBeOutdated, stillHolds } from '../domain/planner/still-holds.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { ChangedSays } from '../domain/says/changed.ts';
@@ -72,7 +72,10 @@ export function findDifference(
   if (hasSentChange(VERBS, run)) {
     const misfit = findMisfit(run, seen, lease);
     if (misfit === null) return null;
-    const mayBeTransient = misfit.of === 'rows-unknown' || misfit.of === 'unknown-build';
+    const mayBeTransient =
+      misfit.of === 'rows-unknown' ||
+      misfit.of === 'unknown-build' ||
+      (misfit.of === 'rows-changed' && mayBeOutdated(seen.diagnosis));
     return { what: { code: 'misfit', misfit }, topic: canonicalJson(misfit), mayBeTransient };
   }
   const holding = stillHolds(run.plan, planInputOf(context, run, seen), VERBS);

@@ -1,6 +1,6 @@
 /** The end of a run that was verified: old backups go, the members are left, and one commit says how it went. */
 import { vouchedFor } from '../domain/run/persons-word.ts';
-import type { Plan } from '../domain/plan/plan.ts';
+import { type Plan, restoresHealing } from '../domain/plan/plan.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunSays } from '../domain/says/run.ts';
 import { startedSince } from '../domain/verify/started.ts';
@@ -27,7 +27,7 @@ export async function succeed(context: RunContext, { run, baseline, seen }: Veri
   await deps.failpoints.hit('before-end');
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
   const kept = leftBy(run, { isEnding: true }).filter(
-    ({ code }) => code === 'refreshes-held' || code === 'store-closed',
+    ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
   );
   const holdsRefreshes = kept.some(({ code }) => code === 'refreshes-held');
   const vouched = vouchedFor(VERBS, run);
@@ -69,7 +69,9 @@ function verifiedEnd({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boo
 function besides(plan: Plan, { observation, diagnosis }: Seen): readonly RunSays[] {
   const started = startedSince(plan.baseline, observation);
   return [
-    ...(plan.healingS === undefined ? [] : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
+    ...(plan.healingS === undefined || !restoresHealing(plan)
+      ? []
+      : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
     ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
     ...stillOpen(plan, diagnosis),
   ];

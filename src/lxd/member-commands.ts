@@ -1,7 +1,7 @@
 /**
  * The commands that the texts for a member call, with the package that each comes from on Debian and Ubuntu. The probe asks which of
  * them are missing; a test reads them out of the texts. `snap`, `lxd` and `lxc` are not here: the snap itself is looked at elsewhere.
- * Nor are `unsquashfs`, which comes with snapd, and `systemd-run`, which comes with `systemctl`.
+ * Nor is `unsquashfs`, which comes with snapd.
  */
 export interface MemberCommand {
   readonly name: string;

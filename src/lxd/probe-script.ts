@@ -30,6 +30,7 @@ const SNAPD_S = 10;
 const RUN = `run snap ${String(SNAPD_S)} snap list lxd &
 run changes ${String(SNAPD_S)} snap changes lxd &
 run hold ${String(SNAPD_S)} snap get system refresh.hold &
+run store ${String(SNAPD_S)} snap get system store.access &
 snapd_api &
 run host 2 uname -nm &
 daemon &

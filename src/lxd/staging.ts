@@ -6,11 +6,14 @@ import { UPGRADE_FOLDER } from './script/staged.ts';
 import { buildText, wholeNumber, type Body } from './texts/build.ts';
 import { FETCH_SNAP } from './texts/fetch-snap.ts';
 import { SNAP_STATE, snapState } from './texts/snapd.ts';
-import { FOLLOWS, KEEP_STORE_CLOSED, TIDY_UP, UPGRADE } from './texts/upgrade.ts';
+import { READ_HOST, READ_SNAP } from './texts/preflight.ts';
+import { KEEP_STORE_CLOSED, STORE } from './texts/store.ts';
+import { FOLLOWS, TIDY_UP, UPGRADE } from './texts/upgrade.ts';
 
 /** Result kinds of the texts. */
 export const STAGE = 'stage';
 export const STAGING_PROGRESS = 'staging-progress';
+const CANCEL_STAGING = 'cancel-staging';
 export const UNSTAGE = 'unstage';
 
 /** Ample for 120 MB over a slow line, in s. What was cut off goes on where it ended. */
@@ -61,49 +64,6 @@ check_room() {
 }
 `;
 
-/** `read_notes` leaves what `snap.yaml` says: `version`, `base`, and the lowest version of snapd that it `wants`. */
-const READ = `plain() {
-  word=\${1#*: } word=\${word%%[ #]*} word=\${word#[\\"\\']} word=\${word%[\\"\\']}
-  case $word in ''|*[!A-Za-z0-9.+~_-]*) word=unknown ;; esac
-}
-unpack() {
-  rm -rf "$folder/read"
-  timeout -k 1 120 unsquashfs -n -no-xattrs -d "$folder/read" "$file" sbin/lxd bin/lxd meta/snap.yaml >/dev/null
-  case $? in 0|2) ;; *) failed reason=unsquashfs ;; esac
-  [ -s "$folder/read/sbin/lxd" ] || [ -s "$folder/read/bin/lxd" ] || failed reason=no-binary
-  [ -s "$folder/read/meta/snap.yaml" ] || failed reason=no-snap-yaml
-}
-read_notes() {
-  version=unknown base=none wants=none section=
-  while IFS= read -r line; do
-    case $line in
-      [a-z]*:*) section=\${line%%:*} ;;
-    esac
-    case $line in
-      'version: '*) plain "$line"; version=$word ;;
-      'base: '*) plain "$line"; base=$word ;;
-    esac
-    case $section:$line in
-      assumes:*snapd[0-9]*) wants=\${line##*snapd} wants=\${wants%%[!0-9.]*} ;;
-    esac
-  done <"$folder/read/meta/snap.yaml"
-}
-`;
-
-/** Asked of a member that serves alone: to connect to the socket of another would start LXD. */
-const SURROUNDINGS = `look_around() {
-  has_base=no snapd=unknown buckets=unknown
-  if [ "$base" = none ] || [ -e "$R/snap/$base/current" ]; then has_base=yes; fi
-  table=$(timeout -k 1 10 snap version)
-  while read -r name number _; do
-    [ "$name" = snapd ] && case $number in [0-9]*) plain ": $number"; snapd=$word ;; esac
-  done <<TABLE
-$table
-TABLE
-  is_ready && count_in storage_buckets "storage_pool_id IN (SELECT id FROM storage_pools WHERE driver <> 'cephobject')" && buckets=$number
-}
-`;
-
 /** `whole`: the file is the one that was written down, and its hash is left in `sum`. */
 const WHOLE = `whole() {
   sum= bytes=
@@ -122,7 +82,7 @@ const WHOLE = `whole() {
 export function stageText({ revision, seconds = STAGING_S }: StageRequest): string {
   return text(STAGE, seconds, {
     uses: ['state', 'ready', 'sql'],
-    body: `${snapState(revision)}${PLACES}${ROOM}${FETCH_SNAP}${READ}${SURROUNDINGS}${WHOLE}file="$folder/lxd_$wanted.snap"
+    body: `${snapState(revision)}${PLACES}${ROOM}${FETCH_SNAP}${READ_SNAP}${READ_HOST}${WHOLE}file="$folder/lxd_$wanted.snap"
 [ -d "$C" ] || refused reason=no-lxd
 command -v unsquashfs >/dev/null || refused reason=no-unsquashfs
 [ ! -L "$folder" ] || foreign reason=link
@@ -130,6 +90,7 @@ mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
 {
   flock -w 5 9 || waiting reason=staging
   in_use && refused reason=in-use
+  rm -f "$folder/cancel"
   end=already
   if [ ! -f "$folder/staged" ] || ! whole; then
     end=finish_done
@@ -146,10 +107,12 @@ mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
     sum=\${sum%% *}
     unpack
   fi
-  read_notes
-  look_around
+  read_snap
+  read_host
   printf '%s\\n' "revision=$wanted" "version=$version" "sha256=$sum" "bytes=$bytes" "base=$base" "has-base=$has_base" \\
-    "snapd-wanted=$wants" "snapd=$snapd" "local-buckets=$buckets" >"$folder/.staged" || failed reason=write
+    "snapd-wanted=$wants" "snapd=$snapd" "local-buckets=$buckets" "kernel=$kernel" "kernel-wanted=$kernel_wanted" \\
+    "zfs-tools=$zfs_tools" "zfs-module=$zfs_module" "zfs-pools=$zfs_pools" "zfs-external=$zfs_external" \\
+    "nvidia-runtime=$nvidia" "companions=$companions" >"$folder/.staged" || failed reason=write
   sync "$file" "$folder/.staged" && mv -f "$folder/.staged" "$folder/staged" || failed reason=write
   $end revision=$wanted version=$version sha256=$sum bytes=$bytes
 } 9<"$folder"
@@ -174,15 +137,26 @@ finish_done at=$at bytes=$bytes of=\${of:-0}
   });
 }
 
+/** Makes a download in progress end. Staging that starts later ignores it, so it is sent until the staging text has returned. */
+export function cancelStagingText(): string {
+  return text(CANCEL_STAGING, SHORT_S, {
+    uses: [],
+    body: `${PLACES}[ -d "$folder" ] && [ ! -L "$folder" ] || already
+: >"$folder/cancel" || failed reason=write
+finish_done
+`,
+  });
+}
+
 /**
  * Removes the staged files unless a run uses them, and undoes the preparations of a run that did not clean up. It is unknown how far that
- * run got, so the store is left to its timer.
+ * run got, so the store is left to its timer. Not done while an aborted upgrade's cohort cannot be restored yet.
  */
 export function unstageText(): string {
   return text(UNSTAGE, UNSTAGE_S, {
     uses: ['state', 'ready', 'sql'],
     body: `wanted=
-${KEEP_STORE_CLOSED}${PLACES}${SNAP_STATE}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$folder" ] || already
+${KEEP_STORE_CLOSED}${PLACES}${SNAP_STATE}${UPGRADE}${STORE}${FOLLOWS}${TIDY_UP}[ -d "$folder" ] || { restore_cohort && already; waiting reason=change-in-progress; }
 [ ! -L "$folder" ] || foreign reason=link
 {
   flock -w 5 9 || waiting reason=staging
@@ -191,6 +165,7 @@ ${KEEP_STORE_CLOSED}${PLACES}${SNAP_STATE}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$f
   wanted=\${wanted#revision=}
   tidy_up ${String(TIDY_S)}
   rm -rf "$folder" || failed reason=remove
+  restore_cohort || waiting reason=change-in-progress
   finish_done
 } 9<"$folder"
 failed reason=folder

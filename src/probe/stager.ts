@@ -7,6 +7,7 @@ import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
 import type { Session, Staging } from '../domain/facts/staging.ts';
 import { SESSIONS, sessionsText } from '../lxd/sessions.ts';
 import {
+  cancelStagingText,
   STAGE,
   STAGING_PROGRESS,
   STAGING_S,
@@ -31,6 +32,8 @@ interface StageRequest {
   /** Revisions differ by architecture. */
   readonly revisions: ReadonlyMap<MemberName, string>;
   readonly onProgress: (progress: ReadonlyMap<MemberName, Staging>) => void;
+  /** Ends the downloads on the members. */
+  readonly aborted?: AbortSignal;
 }
 
 export interface Stager {
@@ -65,26 +68,37 @@ export function createStager({ connect, timers }: StagerParts): Stager {
     }
   }
 
-  async function stageOn(transport: Transport, target: Target, revision: string): Promise<Staging> {
+  async function stageOn(
+    transport: Transport,
+    target: Target,
+    revision: string,
+    ending: AbortSignal,
+  ): Promise<Staging> {
     const text = stageText({ revision });
     const timeoutMs = STAGING_S * 1000 + target.ssh.timeoutMs + SHORT_MS;
     for (let tries = 1; ; tries += 1) {
       const outcome = await transport.exec(target, { text, timeoutMs });
       const said = outcome.kind === 'exited' ? parseStepResult(STAGE, outcome.stdout, outcome.code) : null;
       const isPassing = said?.kind === 'said' ? said.status === 'waiting' : outcome.kind === 'lost';
-      if (!isPassing || tries >= TRIES || closing.signal.aborted) return stagingOf(outcome, said);
-      await timers.sleep(PAUSE_MS, closing.signal);
+      if (!isPassing || tries >= TRIES || (await timers.sleep(PAUSE_MS, ending)) === 'aborted') {
+        return stagingOf(outcome, said);
+      }
     }
   }
 
   async function follow(
-    { cluster, onProgress }: StageRequest,
+    { cluster, onProgress, aborted }: StageRequest,
     state: Map<MemberName, Staging>,
     isOver: AbortSignal,
   ): Promise<void> {
     await over(async (transport) => {
       while ((await timers.sleep(LOOK_MS, isOver)) === 'elapsed') {
         const underWay = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
+        if (aborted?.aborted === true) {
+          const cancel = { text: cancelStagingText(), timeoutMs: SHORT_MS };
+          await Promise.all(underWay.map((member) => transport.exec(sshTargetOf(cluster, member), cancel)));
+          continue;
+        }
         const answers = await Promise.all(underWay.map((member) => look(transport, sshTargetOf(cluster, member))));
         for (const [index, { name }] of underWay.entries()) {
           const seen = answers[index] ?? null;
@@ -114,12 +128,13 @@ export function createStager({ connect, timers }: StagerParts): Stager {
       const state = new Map<MemberName, Staging>();
       for (const name of revisions.keys()) state.set(name, { kind: 'under-way', bytes: 0, of: 0 });
       const isOver = new AbortController();
+      const ending = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
       const following = follow(request, state, isOver.signal);
       await over(async (transport) => {
         const all = cluster.members.map(async (member) => {
           const revision = revisions.get(member.name);
           if (revision === undefined) return;
-          state.set(member.name, await stageOn(transport, sshTargetOf(cluster, member), revision));
+          state.set(member.name, await stageOn(transport, sshTargetOf(cluster, member), revision, ending));
           onProgress(state);
         });
         await Promise.all(all);

@@ -1,7 +1,7 @@
 /** The way forward of a refusal. A finding that leads to that refusal leads on by the same act. */
 import { assertNever } from '../domain/base/assert-never.ts';
 import { MARKER_PATH } from '../domain/diagnose/held.ts';
-import type { ActSays, Chore } from '../domain/says/acts.ts';
+import type { ActSays, Chore, StartedRun } from '../domain/says/acts.ts';
 import { byHandWords } from './by-hand.ts';
 import { listAll } from './grammar.ts';
 import { type Phrase, lxd, phrase } from '../domain/base/phrase.ts';
@@ -11,6 +11,8 @@ export function actWords(act: ActSays): Phrase {
   switch (act.of) {
     case 'safe-now':
       return 'What is safe now';
+    case 'follow-run':
+      return startedRunWords(act.run);
     case 'ask-again':
       return 'Ask what fits now';
     case 'nothing':
@@ -36,6 +38,13 @@ export function actWords(act: ActSays): Phrase {
     default:
       return assertNever(act);
   }
+}
+
+export function startedRunWords({ id, isUpgrade, isPaused }: StartedRun): Phrase {
+  const name = `${isUpgrade ? 'Upgrade' : 'Recovery'} ${id}`;
+  return isPaused
+    ? phrase`${name} is paused: ${lxd(`resume ${id} retry`)} or ${lxd(`abort ${id}`)}`
+    : phrase`${name} is in progress: ${lxd(`runs ${id}`)}`;
 }
 
 const CHORES: Readonly<Record<Chore, Phrase>> = {
@@ -67,6 +76,7 @@ const CHORES: Readonly<Record<Chore, Phrase>> = {
   'check-host': 'Check the host in clusters.yaml.',
   'bring-snaps': 'Bring that snap onto these members.',
   'move-buckets': 'Move the buckets to a pool that no member has on its own disk.',
+  'update-zfs': 'Boot these members into a kernel whose ZFS version the new LXD supports.',
   'renew-certificate': 'Renew the certificate: lxc cluster update-certificate.',
 };
 
@@ -77,6 +87,8 @@ export function refusalNext(act: ActSays, command: Phrase): Phrase {
       return phrase`What is safe now: ${command}${act.byHand === null ? '' : phrase`. By hand: ${byHandWords(act.byHand)}`}`;
     case 'by-hand':
       return byHandWords(act.does);
+    case 'follow-run':
+      return actWords(act);
     case 'nothing':
       return phrase`Nothing to do. ${command}`;
     case 'ask-again':

@@ -50,3 +50,7 @@ export function misfitWords(misfit: MisfitSays): string {
 export function stillCheckingWords(run: string, limitS: number): string {
   return `Checking whether ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
 }
+
+export function patchAgainWords(run: string): string {
+  return `${run}: LXD did not commit the patch, so it is being written again.`;
+}

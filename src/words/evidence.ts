@@ -83,6 +83,7 @@ const WORDS: { readonly [K in keyof Shows]: (says: EvidenceSays<K>) => string } 
   tracking: ({ channel, held }) => `tracking ${channel}${held ? ', held' : ''}`,
   'not-held': ({ channel }) => `not held, tracking ${channel ?? 'unknown'}`,
   'held-until': ({ until }) => `held until ${new Date(until).toISOString()}`,
+  'store-closed': ({ access }) => `store.access is ${access}`,
   broken: ({ text }) => `broken: ${text ?? 'snapd does not say why'}`,
   change: ({ id, status, text }) => `change ${id} ${status}: ${text}`,
   offered: ({ version, revision, channel }) =>

@@ -10,7 +10,11 @@ export function checkWords(reason: CheckReason): string {
     case 'no-version':
       return 'This is neither a version such as 5.21.3 nor a snap revision such as 502.';
     case 'unlisted':
-      return 'This version is not in the table of releases, and no number is guessed for it.';
+      return 'This version is neither in the table of releases nor on a member, so its number of API extensions is not known.';
+    case 'unmeasured':
+      return `This release is newer than Lockstep's table. Its API extensions and schema are measured before approval by: upgrade ${reason.cluster} --to ${reason.to}`;
+    case 'same-track':
+      return `It is ${reason.isDown ? 'a downgrade within the LTS track' : 'an upgrade within the track'} ${reason.series}, which LXD supports. Each member that has it may wait until all have it.`;
     case 'no-binary':
       return 'No member that answered keeps this revision with a binary that could be read, so its number of API extensions is not known.';
     case 'several-binaries':

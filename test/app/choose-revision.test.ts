@@ -1,10 +1,12 @@
 /** Which revision an upgrade leads to, out of what members, store and channels say. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { chooseTarget, type Known } from '../../src/app/upgrade/choose-revision.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
 import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
 import { noTargetNext, noTargetWords } from '../../src/words/answers/upgrade.ts';
 import { phraseText } from '../../src/domain/base/phrase.ts';
+import { chooseTracking } from '../../src/app/upgrade/choose-channel.ts';
+import { releaseTable } from '../../src/lxd/data/index.ts';
 
 const PROD = requireClusterName('prod');
 const AMD = 'x86_64';
@@ -19,25 +21,29 @@ interface Spec {
   readonly revision?: string;
   readonly architecture?: string;
   readonly offer?: OfferAnswer;
+  readonly tracking?: string;
 }
 
-function choose(members: readonly Spec[], more: Partial<Known> = {}) {
+function knownOf(members: readonly Spec[], more: Partial<Known> = {}) {
   const named = members.map((spec, index) => ({ ...spec, member: requireMemberName(`m${index + 1}`) }));
-  const answer = chooseTarget({
-    members: named.map(({ member, revision = '32455', architecture = AMD }) => {
-      return { member, revision, architecture, version: '5.21.3-75def3c' };
+  return {
+    members: named.map(({ member, revision = '32455', architecture = AMD, tracking = '5.21/stable' }) => {
+      return { member, revision, architecture, tracking, version: '5.21.3-75def3c' };
     }),
-    tracked: '5.21/stable',
     to: null,
     offers: new Map(named.map(({ member, offer: said = UP }) => [member, said])),
     heads: new Map(),
     kept: new Map(),
     ...more,
-  });
+  };
+}
+
+function choose(members: readonly Spec[], more: Partial<Known> = {}) {
+  const answer = chooseTarget(knownOf(members, more));
   if (!answer.ok)
     return `${answer.error.of}: ${noTargetWords(answer.error)} ${phraseText(noTargetNext(PROD, answer.error))}`;
-  const { to, revisions, channel } = answer.value;
-  return { to, revisions: [...revisions.values()], ...(channel === null ? {} : { channel }) };
+  const { to, revisions } = answer.value;
+  return { to, revisions: [...revisions.values()] };
 }
 
 const HEADS = new Map([
@@ -77,7 +83,7 @@ test('every member has it already', () => {
 });
 
 test('by version: from any channel, or from what members keep', () => {
-  expect(choose([{}], { to: '6.6', heads: HEADS })).toMatchObject({ to: '38700', channel: '6/stable' });
+  expect(choose([{}], { to: '6.6', heads: HEADS })).toMatchObject({ to: '38700' });
   expect(choose([{}], { to: '5.21.2', kept: new Map([[AMD, '30131']]) })).toMatchObject({ to: '30131' });
   expect(choose([{}], { to: '5.21.9', heads: HEADS })).toMatch(/^no-version: No channel has LXD 5\.21\.9/);
 });
@@ -90,4 +96,65 @@ test('a store that can’t be asked is no channel without news', () => {
   const members = [{ offer: { kind: 'unknown', text: 'no such host' } as const }];
   expect(choose(members)).toMatch(/could not be asked on m1: no such host/);
   expect(choose(members, { heads: HEADS })).toMatch(/^there-already/);
+});
+
+describe('the channel afterwards', () => {
+  // In the order of `snap info`: latest comes first.
+  const LISTED = [
+    ['latest/stable', '6.9-ab8fad2', '40900'],
+    ['latest/candidate', '6.10.0-1a2b3c4', '41000'],
+    ['6/stable', '6.9-ab8fad2', '40900'],
+    ['6/candidate', '6.10.0-1a2b3c4', '41000'],
+    ['5.21/stable', '5.21.7-1234567', '40000'],
+    ['5.21/candidate', '5.21.8-7654321', '40100'],
+    ['5.0/stable', '5.0.9-abcdef0', '39000'],
+  ].map(([channel, version, revision]) => ({ channel, version, revision }));
+  const SILENT = { kind: 'unknown', text: 'no answer' };
+  const STABLE = offer('40000', '5.21.7-1234567');
+
+  function plan(to, spec = {}, { heads = LISTED, staged = null } = {}) {
+    const known = knownOf([{ offer: STABLE, ...spec }], { to, heads: new Map([[AMD, heads]]) });
+    const target = chooseTarget(known);
+    if (!target.ok) return target.error.of;
+    const tracking = chooseTracking(known, target.value, staged ?? target.value.version, releaseTable);
+    return tracking.ok ? [target.value.to, tracking.value.channel, tracking.value.hold] : tracking.error.of;
+  }
+
+  test.each([
+    ['the head of the tracked channel changes nothing', null, ['40000', null, false]],
+    ['another series switches to its own track, not to latest', '6.9', ['40900', '6/stable', false]],
+    ['a candidate of another series is held on stable', '6.10.0', ['41000', '6/stable', true]],
+    ['a candidate of the tracked series is held', '5.21.8', ['40100', null, true]],
+    ['a channel is followed', '5.21/candidate', ['40100', '5.21/candidate', false]],
+    ['a risk alone stays in the track', 'candidate', ['40100', '5.21/candidate', false]],
+    ['a channel without its own release follows the next safer one', '6/edge', ['41000', '6/edge', false]],
+    ['latest is followed where it is asked for', 'latest', ['40900', 'latest/stable', false]],
+    ['a channel that does not exist', '7/stable', 'no-channel'],
+    ['a misspelt risk', '6/stabel', 'no-channel'],
+  ])('%s', (_, to, expected) => {
+    expect(plan(to)).toEqual(expected);
+  });
+
+  test('a bare revision is judged by the version in the staged snap', () => {
+    expect(plan('40800', {}, { staged: '6.8-0a0a0a0' })).toEqual(['40800', '6/stable', true]);
+    expect(plan('38767', {}, { staged: '5.21.4-aee7e08' })).toEqual(['38767', null, true]);
+    expect(plan('50000', {}, { staged: '7.1-0a0a0a0' })).toBe('no-track');
+  });
+
+  test('an unknown head means a hold', () => {
+    expect(plan('40000', { offer: SILENT }, { heads: [], staged: '5.21.7-1234567' })).toEqual(['40000', null, true]);
+  });
+
+  test('a branch counts as its channel where no member says what it is offered', () => {
+    expect(plan(null, { offer: SILENT, tracking: '5.0/stable/…' })).toEqual(['39000', null, false]);
+    expect(plan(null, { offer: SILENT, tracking: '4.0/stable/…' })).toBe('store-silent');
+  });
+
+  test('members on latest stay there', () => {
+    expect(plan('6.10.0', { tracking: 'latest/stable', offer: offer('40900', '6.9-ab8fad2') })).toEqual([
+      '41000',
+      null,
+      true,
+    ]);
+  });
 });

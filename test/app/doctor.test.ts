@@ -57,3 +57,18 @@ describe('the commands that a member needs', () => {
     expect(await lookedAt({ lacks: null })).toEqual([]);
   });
 });
+
+describe('the snap store', () => {
+  test.each([
+    [undefined, null],
+    [{ opensAt: Date.parse('2026-11-23T05:10:00Z') }, 'An upgrade closed it until 05:10 UTC.'],
+    [{ opensAt: null }, 'sudo snap unset system store.access'],
+  ])('closed: %o', async (storeClosed, next) => {
+    const observation = observationOf({ members: three({}, { m2: { facts: { storeClosed } } }) });
+    const prober = { probe: () => Promise.resolve(observation) };
+    const { checks } = await examine({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+    expect(checks.filter(({ id }) => id === 'store')).toMatchObject(
+      next === null ? [] : [{ target: 'prod/m2', state: 'warn', next: expect.stringContaining(next) }],
+    );
+  });
+});

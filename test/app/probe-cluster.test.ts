@@ -38,7 +38,6 @@ describe('recover', () => {
       'a connection was lost': downgradedAll({ m2: { reach: { kind: 'lost', text: 'closed' } } }),
       'an answer was cut off': downgradedAll({ m2: { reach: { kind: 'garbled', text: 'no end' } } }),
       'a crash has not been logged yet': downgradedAll({ m2: { facts: { log: [] } } }),
-      'a start lost its database leader': failedWith('leader_ended'),
       'a start found no database leader': failedWith('no_leader'),
     }),
   )('plans at the first request although at the first probe %s', async (_name, inconclusive) => {

@@ -323,6 +323,24 @@ describe('reject, abort, wait, runs', () => {
     expect(world.released).toEqual([run]);
   });
 
+  test.each(['status', 'explain'])('%s leads to a paused run, not to a new recovery', async (command) => {
+    open();
+    const shown = async () =>
+      JSON.stringify((await world.type('alice', `${command} prod`)).map(({ message }) => message));
+    expect(await shown()).toMatch(/recover prod|Plan/);
+    const run = await draft();
+    await world.type('bob', 'approve');
+    for (const [from, to] of [
+      ['approved', 'running'],
+      ['running', 'paused'],
+    ] as const) {
+      await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
+    }
+    const paused = await shown();
+    expect(paused).toContain(`resume ${run} retry`);
+    expect(paused).not.toMatch(/recover prod|Plan/);
+  });
+
   test('runs lists, and shows one with its outputs', async () => {
     open();
     const run = await draft();

@@ -19,9 +19,11 @@ let heads: ChannelHead[];
 /** What becomes of it on a member. */
 let stage: (member: string) => Staging;
 let isGone: boolean;
+let downloading: (aborted: AbortSignal) => Promise<unknown>;
 
 beforeEach(() => {
   [staged, removed, heads, isGone] = [[], 0, [], true];
+  downloading = async () => undefined;
   offers = { m1: offered('5.21.3'), m2: offered('5.21.3'), m3: offered('5.21.3') };
   stage = () => ({ kind: 'ready', version: BUILDS['5.21.3'].version, sha256: SNAP_HASH });
   world = createWorld({
@@ -33,8 +35,9 @@ beforeEach(() => {
         channels: async () => heads,
       },
       stager: {
-        async stage({ revisions, onProgress }) {
+        async stage({ revisions, onProgress, aborted }) {
           onProgress(new Map([...revisions.keys()].map((name) => [name, { kind: 'under-way', bytes: 5e7, of: 1e8 }])));
+          await downloading(aborted);
           const state = new Map([...revisions].map(([name]) => [name, stage(name)]));
           for (const [name, revision] of revisions) staged.push(`${name}:${revision}`);
           onProgress(state);
@@ -190,4 +193,46 @@ test('staging waits for a clean-up that is under way, and is not cleaned up itse
   // The staged files are still on record, so they are removed when no plan needs them.
   await tidyStaged(deps);
   expect(order).toEqual(['unstaged', 'staged', 'unstaged']);
+});
+
+test('a dry run names target and channel, and neither downloads nor stores anything', async () => {
+  heads = [{ channel: '6/stable', version: '6.6-4c5d6e7', revision: '38700' }];
+  const lines = await world.type('alice', 'upgrade prod --to 6.6 --dry-run');
+  expect(only(lines, 'upgrade-preview')).toMatchObject({
+    version: '6.6-4c5d6e7',
+    channel: '6/stable',
+    hold: false,
+    members: ['m1', 'm2', 'm3'].map((name) => ({ name, revision: '38700', download: true })),
+  });
+  expect([staged, removed, await world.store.listRuns({})]).toEqual([[], 0, []]);
+});
+
+test('a target that is not the head of the channel is held, and the card says so', async () => {
+  offers = { m1: offered('5.21.4'), m2: offered('5.21.4'), m3: offered('5.21.4') };
+  const lines = await world.type('alice', 'upgrade prod --to 32455');
+  expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
+  expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, held/);
+});
+
+describe('staging can be aborted', () => {
+  test.each(['abort', 'abort --staging prod'])('by %s: no plan follows, and the files go', async (line) => {
+    let wasAborted = false;
+    downloading = async (aborted) => {
+      await world.type('alice', line);
+      wasAborted = aborted.aborted;
+    };
+    const lines = await world.type('alice', 'upgrade prod');
+    expect(said(lines).some((summary) => summary.includes('staging aborted by'))).toBe(true);
+    expect([wasAborted, removed, await world.store.listRuns({})]).toEqual([true, 1, []]);
+  });
+
+  test('not by a viewer', async () => {
+    downloading = () => world.type('vera', 'abort --staging prod');
+    await world.type('alice', 'upgrade prod');
+    expect(await world.store.listRuns({})).toHaveLength(1);
+  });
+
+  test('not when nothing is staged', async () => {
+    expect(only(await world.type('alice', 'abort --staging prod'), 'refusal').reasons[0].code).toBe('no-pending-run');
+  });
 });

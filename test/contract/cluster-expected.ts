@@ -23,8 +23,8 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
       strategy: 'patch-in-place',
       stages: [
         '1-back-up m1 m2 m3',
-        '2-write-patch m1',
-        '3-await-patch-consumed m1',
+        '2-write-patch m1 m2 m3',
+        '3-await-patch-consumed m1 m2 m3',
         '4-await-ready m1 m2 m3',
         '5-remove-patch m1 m2 m3',
       ],
@@ -39,8 +39,8 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
       strategy: 'patch-in-place',
       stages: [
         '1-back-up m1 m2 m3',
-        '2-write-patch m1',
-        '3-await-patch-consumed m1',
+        '2-write-patch m1 m2 m3',
+        '3-await-patch-consumed m1 m2 m3',
         '4-await-ready m1 m2 m3',
         '5-remove-patch m1 m2 m3',
         '6-healing-back m1',

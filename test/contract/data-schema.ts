@@ -66,6 +66,15 @@ const explanation = z.strictObject({
     .min(1),
 });
 
+const upgradePreview = z.strictObject({
+  kind: z.literal('upgrade-preview'),
+  cluster: text,
+  version: text.nullable(),
+  channel: text.nullable(),
+  hold: z.boolean().nullable(),
+  members: z.array(z.strictObject({ name: text, revision: text, download: z.boolean() })).min(1),
+});
+
 const check = z.strictObject({
   kind: z.literal('check'),
   cluster: text,
@@ -226,6 +235,7 @@ export const DATA_SCHEMA = z.discriminatedUnion('kind', [
   status,
   explanation,
   check,
+  upgradePreview,
   plan,
   refusal,
   run,

@@ -39,8 +39,8 @@ describe('what the steps of a run saw', () => {
   test('is every member ready, not before its own patch or the run began', () => {
     expect(told(done(patching))).toEqual([
       'm1 serving 3900 since 1000',
-      'm2 serving 3900 since 0',
-      'm3 serving 3900 since 0',
+      'm2 serving 3900 since 1000',
+      'm3 serving 3900 since 1000',
     ]);
   });
 

@@ -29,7 +29,7 @@ async function draft({ prepare = loopAll, words = '', required = 1 } = {}) {
 /** Paused because a step of that kind failed. */
 async function pausedAt(kind, options = {}) {
   await draft(options);
-  system.members.faultsOf.set(kind, ['failed']);
+  system.members.faultsOf.set(kind, kind === 'write-patch' ? ['failed', 'failed', 'failed'] : ['failed']);
   if (options.required === 2) await type('erin', 'approve');
   const run = await type('bob', 'approve');
   expect(run.state).toBe('paused');

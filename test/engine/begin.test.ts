@@ -42,11 +42,14 @@ describe('an approved run starts', () => {
     expect((await rig.runner.start(RUN)).state).toBe('succeeded');
   });
 
-  test('with the member that was approved for the patch, whichever would be chosen now', async () => {
+  test('with the members that were approved for the patch, whichever crash-loop now', async () => {
     const rig = await aRig({ prepare: (world) => void (world.member('m1').daemon = 'waiting') });
     rig.world.member('m1').daemon = 'crash-looping';
     expect((await rig.runner.start(RUN)).state).toBe('succeeded');
-    expect(rig.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual(['write-patch@m2']);
+    expect(rig.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual([
+      'write-patch@m2',
+      'write-patch@m3',
+    ]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
 import { RUN } from '../support/planning.ts';
-import { aRig } from '../support/engine.ts';
+import { aRig, aRigWithOneFile } from '../support/engine.ts';
 import { whyOf } from '../support/why.ts';
 
 describe.each(['crash-looping', 'stopped'] as const)('after a crash on %s members', (daemon) => {
@@ -72,7 +72,7 @@ test('another version of the code pauses a run that is under way, and takes its 
 });
 
 test('a patch that was taken away when the process died on its way to the pause is not taken away again', async () => {
-  const rig = await aRig();
+  const rig = await aRigWithOneFile();
   const failed = { kind: 'exit', code: 5 } as const;
   rig.world.mishap('await-patch-consumed', 'm1', failed, failed, failed, failed);
   await rig.startAndDieAt('before-end');
@@ -106,7 +106,7 @@ test('a patch that was being written when the process died is removed only once 
 });
 
 test('a second writing that is under way is waited for, although the first one left its traces', async () => {
-  const rig = await aRig();
+  const rig = await aRigWithOneFile();
   rig.world.rollBacks = 1;
   let writes = 0;
   rig.world.onExec = (text) => {
@@ -223,7 +223,7 @@ describe('a person resumes', () => {
   });
 
   test('with retry after a pause that took the unread file away: it is written again', async () => {
-    const rig = await aRig();
+    const rig = await aRigWithOneFile();
     rig.world.mishap('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
     expect((await rig.runner.start(RUN)).state).toBe('paused');
     await rig.runner.resume({ ...verdict, verdict: 'retry' });

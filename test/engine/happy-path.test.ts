@@ -5,7 +5,7 @@ import { aRig } from '../support/engine.ts';
 import { whyOf } from '../support/why.ts';
 
 describe('a run on members that crash-loop', () => {
-  test('backs up, patches one, waits, cleans up, verifies, and ends with every member serving', async () => {
+  test('backs up, patches all, waits, cleans up, verifies, and ends with every member serving', async () => {
     const { runner, world, store } = await aRig();
     const run = await runner.start(RUN);
     expect(run.state, whyOf(run)).toBe('succeeded');
@@ -14,7 +14,11 @@ describe('a run on members that crash-loop', () => {
       'back-up@m2',
       'back-up@m3',
       'write-patch@m1',
+      'write-patch@m2',
+      'write-patch@m3',
       'await-patch-consumed@m1',
+      'await-patch-consumed@m2',
+      'await-patch-consumed@m3',
       'await-ready@m1',
       'await-ready@m2',
       'await-ready@m3',

@@ -4,7 +4,7 @@ import { digest } from '../../src/domain/base/digest.ts';
 import { requireRunId } from '../../src/domain/base/ids.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { aRig, type Rig } from '../support/engine.ts';
+import { aRig, aRigWithOneFile, type Rig } from '../support/engine.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';
@@ -164,7 +164,7 @@ describe('a cluster that another installation takes over while its run is under 
     ['before its patch is written', 'before-intent', 4],
     ['while its end is verified', 'before-verify', 1],
   ] as const)('%s: the new run outranks it, and the old one stops as soon as it is back', async (_when, place, nth) => {
-    const rig = await aRig();
+    const rig = await aRigWithOneFile();
     let left = nth;
     let next: Run | null = null;
     let sent: readonly string[] = [];

@@ -25,8 +25,8 @@ describe('an abort', () => {
     const rig = await aRig();
     await abortAt(rig, 'write-patch@m1');
     expect((await rig.runner.start(RUN)).state).toBe('aborted');
-    expect(rig.world.sent.slice(-3)).toEqual(['write-patch@m1', 'look remove-patch@m1', 'remove-patch@m1']);
-    expect(rig.world.member('m1')).toMatchObject({ patch: false, row: 402 });
+    expect(rig.world.sent.slice(-3)).toEqual(['remove-patch@m1', 'remove-patch@m2', 'remove-patch@m3']);
+    expect(rig.world.members).toMatchObject(Array(3).fill({ patch: false, row: 402 }));
   });
 
   test('that comes while the run is on its way to a pause ends it', async () => {

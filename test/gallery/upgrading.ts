@@ -1,6 +1,6 @@
 /** Pictures of an upgrade: the snap on its way to every member, the plan, the run's card in each of its states. */
 import { runMessage } from '../../src/chat/views/run.ts';
-import { brokenOffMessage } from '../../src/chat/views/staging.ts';
+import { abortedMessage, brokenOffMessage } from '../../src/chat/views/staging.ts';
 import { requireMemberName } from '../../src/domain/base/ids.ts';
 import type { Run, RunState } from '../../src/domain/run/run.ts';
 import { observationOf, three } from '../support/observation.ts';
@@ -24,10 +24,16 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
       sessions: [{ member: requireMemberName('m2'), user: 'ada', command: 'exec' }],
     }),
   });
+  const preview = await stage.say('ada', 'upgrade prod --dry-run');
   const said = await stage.say('ada', UPGRADE);
   const run = await stage.newestRun();
   const whole = await stage.say('ben', `runs ${run.id}`, 'thread-of-the-run');
   return [
+    pictureOf(
+      { id: 'upgrade-preview', group: GROUP, title: 'Dry run', views: ['previewMessage'] },
+      preview,
+      hasData('upgrade-preview'),
+    ),
     pictureOf(
       { id: 'upgrade-staging', group: GROUP, title: 'On its way to every member', views: ['stagingMessage'] },
       said,
@@ -46,6 +52,16 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
     pictureOfMessage(
       { id: 'upgrade-broken-off', group: GROUP, title: 'Broken off', views: ['brokenOffMessage'], place: 'channel' },
       brokenOffMessage('prod'),
+    ),
+    pictureOfMessage(
+      {
+        id: 'upgrade-staging-aborted',
+        group: GROUP,
+        title: 'Staging aborted',
+        views: ['abortedMessage'],
+        place: 'channel',
+      },
+      abortedMessage('prod', 'Ada'),
     ),
     ...runs(stage, run),
   ];

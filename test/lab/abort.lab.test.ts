@@ -38,9 +38,11 @@ test.each([
   { stage: '3-prepare-upgrade', installed: 0 },
   ...Array.from({ length: AT_FIRST_INSTALL }, () => ({ stage: '4-install-staged', installed: 1 })),
   { stage: '5-check-upgraded', installed: 1 },
-  { stage: '6-install-staged', installed: 3 },
-  { stage: '7-await-ready', installed: 3 },
-  { stage: '8-tidy-upgrade', installed: 3 },
+  { stage: '6-check-staged', installed: 1 },
+  { stage: '7-install-staged', installed: 2 },
+  { stage: '9-install-staged', installed: 3 },
+  { stage: '10-await-ready', installed: 3 },
+  { stage: '12-tidy-upgrade', installed: 3 },
 ])('aborted during $stage, no member changes by itself (case %#)', async ({ stage, installed }) => {
   const data = newDirectory();
   await lab.reset();
@@ -67,6 +69,8 @@ test.each([
     'echo $(snap get system store.access 2>/dev/null) $(systemctl is-active lockstep-store.timer)',
   );
   // A closed store always has its timer. With all members upgraded, it depends on whether LXD was ready.
-  const allowed = { 0: ['inactive'], 1: ['offline active'], 3: ['inactive', 'offline active'] }[installed];
+  const allowed = { 0: ['inactive'], 1: ['offline active'], 2: ['offline active'], 3: ['inactive', 'offline active'] }[
+    installed
+  ];
   for (const store of stores) expect(allowed).toContain(store);
 });

@@ -50,7 +50,7 @@ async function begin(): Promise<void> {
 /** True after every end: nothing of an upgrade is left on the hosts, and each follows what it followed. */
 async function expectTidy(): Promise<void> {
   const left =
-    'snap get system store.access 2>/dev/null; systemctl is-active lockstep-store.timer; ls -A /var/lib/lockstep 2>/dev/null; true';
+    'snap get system store.access 2>/dev/null; systemctl is-active lockstep-store.timer; ls -d /var/lib/lockstep/* /etc/systemd/system/lockstep* 2>/dev/null; true';
   expect(await each(left)).toEqual(lab.members.map(() => 'inactive'));
   const rows = (await each('snap list lxd')).map((table) => table.split('\n').at(-1)?.split(/\s+/));
   expect(rows.map((row) => [row?.[3], row?.[5]])).toEqual(lab.members.map(() => ['5.0/stable', 'held']));
@@ -156,6 +156,8 @@ describe('what comes in between', () => {
     expect(cardOf(end)).toMatch(/m3/);
 
     await lab.powerOn('m3');
+    const store = 'echo $(snap get system store.access) $(systemctl is-active lockstep-store.timer)';
+    expect(await lab.must('m3', store)).toBe('offline active');
     const again = await runConsole(optionsOf('alice', `resume ${run} retry`));
     expect(lastOf(again, 'run').state, describeEnd(again)).toBe('paused');
     expect(cardOf(again)).toContain('1 of 1 instances on m3 ended during the run');

@@ -80,7 +80,7 @@ test('the list of commands is what the texts for a member call, all of it and no
   const functions = new Set(TEXTS.flatMap(functionsOf));
   const called = new Set(TEXTS.flatMap(commandsOf).filter((word) => !functions.has(word) && !OF_THE_SHELL.test(word)));
   const known = MEMBER_COMMANDS.map(({ name }) => name);
-  expect([...called].sort()).toEqual([...known, 'lxc', 'lxd', 'snap', 'systemd-run', 'unsquashfs'].sort());
+  expect([...called].sort()).toEqual([...known, 'lxc', 'lxd', 'snap', 'unsquashfs'].sort());
 });
 
 test.each([

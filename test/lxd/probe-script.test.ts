@@ -304,6 +304,16 @@ describe('what may be missing', { tags: 'long' }, () => {
     expect(look(root).facts.snap).toBeNull();
   });
 
+  test.each([['snap'], ['snap', COMMON]])('the launcher of lxd-installer is not an LXD (without %j)', (...removed) => {
+    const root = member();
+    root.answer('snap.list.code', '1');
+    root.answer('snap.list', 'error: no matching snaps installed\n');
+    for (const path of [...removed, 'proc/4242']) root.remove(path);
+    root.standIn('lxd', '#!/bin/sh\n# Connect to /run/lxd-installer.socket\n: > "$LOCKSTEP_ROOT/installed"\n');
+    expect(look(root).facts.install).toBe('absent');
+    expect(root.has('installed')).toBe(false);
+  });
+
   test('leftovers are seen, and an unreadable answer is not "none"', () => {
     const root = member();
     root.put(`${DATABASE}/patch.global.sql`, 'UPDATE nodes SET api_extensions=1;\n');

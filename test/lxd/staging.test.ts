@@ -4,13 +4,20 @@
  * @module-tag long
  */
 import { createHash } from 'node:crypto';
-import { afterEach, describe, expect, test } from 'vitest';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { release } from 'node:os';
+import { buffer, text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import type { MemberFacts } from '../../src/domain/facts/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe-script.ts';
 import {
+  cancelStagingText,
   STAGE,
   STAGING_PROGRESS,
   STAGING_S,
@@ -42,11 +49,12 @@ cd "$LOCKSTEP_ROOT"
 case $1 in
   list) printf 'Name  Version  Rev  Tracking  Publisher  Notes\\nlxd  5.21.2-x  30131  5.21/stable  canonical  -\\n' ;;
   changes) if [ -e change ]; then cat change; else echo 'error: no changes found' >&2; exit 1; fi ;;
-  get) if [ -e proxy ]; then cat proxy; else echo 'error: snap "core" has no "proxy" configuration option' >&2; exit 1; fi ;;
+  get) [ "$2" = lxd ] && exec cat zfs.external; if [ -e proxy ]; then cat proxy; else echo 'error: snap "core" has no "proxy" configuration option' >&2; exit 1; fi ;;
   known) echo 'type: snap-revision' ;;
   version) printf 'snap    2.68.3\\nsnapd   2.68.3+ubuntu24.04\\nseries  16\\n' ;;
   download)
     revision=\${3#--revision=} to=\${4#--target-directory=}
+    [ -e slow ] && exec sleep 600
     [ -e refusal ] && { cat refusal >&2; exit 1; }
     if [ -e cut ]; then rm cut; head -c 5 store >"$to/lxd_$revision.snap.partial"; echo 'error: unexpected EOF' >&2; exit 1; fi
     rm -f "$to/lxd_$revision.snap.partial"
@@ -57,6 +65,7 @@ esac
 /** Unpacks what lies in `snap-content`, whatever it is asked for. */
 const UNSQUASHFS = `#!/bin/sh
 printf 'unsquashfs %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
+[ "$1" != -l ] || { cd "$LOCKSTEP_ROOT/snap-content" && find . | sed s,^.,squashfs-root,; exit; }
 while [ "$1" != -d ]; do shift; done
 mkdir -p "$2" && cp -r "$LOCKSTEP_ROOT/snap-content/." "$2"
 `;
@@ -81,8 +90,8 @@ function member(): MemberRoot {
   return root;
 }
 
-function say(root: MemberRoot, kind: string, text: string): StepResult {
-  const ran = root.run(text);
+function say(root: MemberRoot, kind: string, script: string): StepResult {
+  const ran = root.run(script);
   return parseStepResult(kind, ran.stdout, ran.code ?? -1);
 }
 
@@ -95,6 +104,40 @@ function look(root: MemberRoot): MemberFacts {
   if (!frame.ok) throw new Error(frame.error.text);
   const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
   return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;
+}
+
+const SHA3 = '00ff10'.repeat(16);
+
+/** snapd's download endpoint on the member's socket. The first answer breaks off after five bytes. */
+async function serveDownloads(root, canResume) {
+  const asked = [];
+  const serve = async (request, response) => {
+    const { range = null } = request.headers;
+    asked.push({ range, token: JSON.parse(await text(request))['resume-token'] ?? null });
+    const from = range !== null && canResume ? Number(/\d+/.exec(range)[0]) : 0;
+    const length = STORE_FILE.length - from;
+    response.writeHead(from > 0 ? 206 : 200, {
+      'Snap-Sha3-384': SHA3,
+      'Snap-Download-Token': 'abc',
+      'Content-Length': length,
+    });
+    if (asked.length === 1) response.write(STORE_FILE.slice(0, 5), () => response.destroy());
+    else response.end(STORE_FILE.slice(from));
+  };
+  const server = createServer((request, response) => void serve(request, response));
+  root.put('run/x', '');
+  root.remove('bin/curl');
+  await once(server.listen(root.at('run/snapd.socket')), 'listening');
+  onTestFinished(() => server.close());
+  return asked;
+}
+
+/** Without blocking this process. */
+async function stageBeside(root) {
+  const env = { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path };
+  const child = spawn('sh', ['-c', stageText({ revision: '33000' })], { env, stdio: ['ignore', 'pipe', 'ignore'] });
+  const [stdout, [code]] = await Promise.all([buffer(child.stdout), once(child, 'close')]);
+  return parseStepResult(STAGE, stdout, code);
 }
 
 const downloads = (root: MemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
@@ -167,26 +210,71 @@ describe('staging', () => {
     expect(stage(root, '30131')).toMatchObject({ status: 'done' });
   });
 
-  test('asks snapd itself for the file where it has a proxy, and goes on after a break', () => {
+  test.each([
+    { server: 'resumes', ranges: [null, 'bytes=5-'] },
+    { server: 'starts over', ranges: [null, 'bytes=5-', null] },
+  ])(
+    'real curl goes on after a break in a download through snapd, where the server $server',
+    async ({ server, ranges }) => {
+      const root = member();
+      root.put('proxy', 'Key Value\nproxy.store x\n');
+      const asked = await serveDownloads(root, server === 'resumes');
+      expect(await stageBeside(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+      expect(asked).toEqual(ranges.map((range) => ({ range, token: range === null ? null : 'abc' })));
+      expect(downloads(root)).toEqual([]);
+      const key = Buffer.from(SHA3, 'hex').toString('base64url');
+      expect(root.calls()).toContain(`snap known --remote snap-revision snap-sha3-384=${key}`);
+    },
+  );
+
+  test('falls back to snapd where only its own environment has the proxy', async () => {
     const root = member();
-    root.put('proxy', 'Key Value\nproxy.store x\n');
-    const hex = '00ff10'.repeat(16);
+    root.put('refusal', 'error: dial tcp: i/o timeout\n');
+    await serveDownloads(root, true);
+    expect(await stageBeside(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+    expect(downloads(root)).toHaveLength(3);
+  });
+
+  test('a download ends when it is cancelled, and can be started again', async () => {
+    const root = member();
+    root.put('slow', '');
+    let result;
+    const staging = stageBeside(root).then((ended) => (result = ended));
+    // As the stager does it: again and again, until the staging has returned.
+    for (;;) {
+      await Promise.race([staging, sleep(100)]);
+      if (result !== undefined) break;
+      root.run(cancelStagingText());
+    }
+    expect(result).toMatchObject({ status: 'refused', values: { reason: 'cancelled' } });
+    root.remove('slow');
+    expect(stage(root)).toMatchObject({ status: 'done' });
+  });
+
+  test('reads what the snap needs of ZFS and the kernel, and what the host has', () => {
+    const root = member();
+    for (const version of ['2.2', '2.3']) root.put(`snap-content/zfs-${version}/bin/zfs`, '');
+    const manual = '<p>The minimum supported kernel version is 6.8, but older kernels should also work.</p>';
+    root.put('snap-content/share/lxd-documentation/requirements/index.html', manual);
+    root.put('sys/module/zfs/version', '2.1.5-1ubuntu6~22.04.4\n');
+    root.put('snap/microceph/current/x', '');
+    root.put('zfs.external', 'true\n');
     root.standIn(
       'curl',
-      `#!/bin/sh
-printf 'curl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
-while [ $# -gt 0 ]; do case $1 in -o) out=$2 ;; -D) heads=$2 ;; esac; shift; done
-[ -n "\${heads-}" ] || { printf 503; exit; }
-printf 'HTTP/1.1 200 OK\\r\\nSnap-Sha3-384: ${hex}\\r\\nSnap-Download-Token: abc\\r\\n\\r\\n' >"$heads"
-if [ -s "$out" ]; then tail -c +6 "$LOCKSTEP_ROOT/store" >>"$out"; else head -c 5 "$LOCKSTEP_ROOT/store" >"$out"; exit 18; fi
-`,
+      `#!/bin/sh\ncase "$*" in *"'zfs'"*) echo '{"rows":[[1]]}' ;; *SELECT*) echo '{"rows":[[0]]}' ;; *) printf 200 ;; esac\n`,
     );
-    expect(stage(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
-    expect(downloads(root)).toEqual([]);
-    const asked = root.calls().filter((call) => call.includes('/v2/download'));
-    expect(asked.map((call) => call.includes('"resume-token":"abc"'))).toEqual([false, true]);
-    const key = Buffer.from(hex, 'hex').toString('base64url');
-    expect(root.calls()).toContain(`snap known --remote snap-revision snap-sha3-384=${key}`);
+    stage(root);
+    const { zfs, kernelWanted, kernel, companions, nvidiaRuntimeUses } = look(root).staged;
+    expect({ ...zfs, tools: zfs.tools.toSorted() }).toEqual({
+      tools: ['2.2', '2.3'],
+      module: '2.1.5-1ubuntu6~22.04.4',
+      pools: 1,
+      isExternal: false,
+    });
+    expect([kernelWanted, kernel, companions, nvidiaRuntimeUses]).toEqual(['6.8', release(), ['microceph'], 0]);
+    root.put('snap-content/meta/hooks/configure', 'zfs_external=$(snapctl get zfs.external)\n');
+    stage(root, '33001');
+    expect(look(root).staged.zfs.isExternal).toBe(true);
   });
 
   test('does not bypass a proxy whose setting could not be read', () => {

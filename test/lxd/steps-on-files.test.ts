@@ -64,6 +64,7 @@ describe('the guarded patch', () => {
   test('is waited for by the clock: on a busy host each round takes longer than its pause', () => {
     const root = backedUp();
     runStep(root, WRITE);
+    root.answer('curl.ready.code', '503');
     // A second goes by with each look at the clock, and a pause is only noted.
     root.standIn('date', '#!/bin/sh\necho tick >>"$LOCKSTEP_ROOT/clock"\ngrep -c tick "$LOCKSTEP_ROOT/clock"\n');
     root.standIn('sleep', '#!/bin/sh\necho pause >>"$LOCKSTEP_ROOT/pauses"\n');
@@ -126,6 +127,7 @@ describe('the guarded patch', () => {
     const root = backedUp();
     expect(runStep(root, REMOVE)).toMatchObject({ status: 'already' });
     runStep(root, WRITE);
+    root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'await-patch-consumed', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(lookAt(root, REMOVE)).toBe('not-done');
     expect(runStep(root, REMOVE)).toMatchObject({ status: 'done', values: { removed: 'yes' } });

@@ -5,10 +5,12 @@ import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/upgrade.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/store.ts';
+import { unstageText } from '../../src/lxd/staging.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';
+const TIMER = 'etc/systemd/system/lockstep-store.timer';
 const NEW = 'the new snap';
 const SHA256 = createHash('sha256').update(NEW).digest('hex');
 
@@ -21,7 +23,9 @@ const SNAP = `#!/bin/sh
 printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
 case $1 in
-  list) printf 'Name  Version  Rev  Tracking  Publisher  Notes\\nlxd  5.21.3-x  %s  %s  canonical  %s\\n' "$(cat rev)" "$(cat channel)" "$(cat notes)" ;;
+  list) printf 'Name  Version  Rev  Tracking  Publisher  Notes\\nlxd  5.21.3-x  %s  %s  canonical  %s\\n' "$(cat rev)" "$(sed -E 's,^([^/]+/[^/]+/).+,\\1…,' channel)" "$(cat notes)" ;;
+  info) [ ! -e no-info ] && echo "tracking: $(cat channel)" && { [ ! -e key ] || echo "cohort: $(cat key)"; } ;;
+  refresh) case $2 in --hold) echo held >notes ;; --unhold) echo - >notes ;; esac ;;
   changes)
     left=$(cat change)
     [ "$left" = none ] && { echo 'error: no changes found' >&2; exit 1; }
@@ -47,15 +51,12 @@ printf 'systemctl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
 case $1 in
   show) echo ActiveState=active ;;
-  stop) [ -e timer ] || exit 5; rm timer ;;
+  stop) [ "$2" = lockstep-store.timer ] && [ -e timer ] || exit 5; rm timer ;;
+  start) [ "$2" != lockstep-store.timer ] || { [ ! -e no-timer ] && : >timer; } ;;
+  enable) : >enabled ;;
+  disable) rm enabled ;;
   is-active) [ -e timer ] || exit 4 ;;
 esac
-`;
-
-const SYSTEMD_RUN = `#!/bin/sh
-printf 'systemd-run %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
-[ ! -e "$LOCKSTEP_ROOT/timer" ] || exit 1
-: >"$LOCKSTEP_ROOT/timer"
 `;
 
 /** A second has passed each time it is asked. */
@@ -66,7 +67,7 @@ echo "$now"
 `;
 
 const CHECK: StepCall = { kind: 'check-staged', revision: '33000', sha256: SHA256, waitS: 1 };
-const PREPARE: StepCall = { kind: 'prepare-upgrade', revision: '33000' };
+const PREPARE: StepCall = { kind: 'prepare-upgrade', member: 'm1', revision: '33000' };
 const INSTALL: StepCall = { kind: 'install-staged', revision: '33000', waitS: 20 };
 const VERIFY: StepCall = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
 const TIDY: StepCall = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
@@ -82,7 +83,6 @@ function staged(): MemberRoot {
   const root = members.serving();
   root.standIn('snap', SNAP);
   root.standIn('systemctl', SYSTEMCTL);
-  root.standIn('systemd-run', SYSTEMD_RUN);
   setRowsBehind(root, 0);
   root.put('rev', '30131\n');
   root.put('end', '33000\n');
@@ -132,14 +132,14 @@ describe('preparing', () => {
     expect(root.read(`${UPGRADE}/lxd_30131.snap`)).toBe('the old snap');
     expect(lookAt(root, PREPARE)).toBe('done');
     expect(runStep(root, PREPARE)).toMatchObject({ status: 'done', values: { store: 'ours' } });
-    expect(root.read(`${UPGRADE}/prepared`)).toBe('store=ours\nchannel=5.21/stable\ncohort=yes\n');
+    expect(root.read(`${UPGRADE}/prepared`)).toMatch(/^store=ours\nchannel=5.21\/stable\ncohort=\+\nhold=yes\n/);
   });
 
   test('leaves a store that somebody else has closed, also at the end', () => {
     const root = staged();
     root.put('store', 'offline\n');
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'closed' } });
-    expect(called(root, 'systemd-run')).toEqual([]);
+    expect(root.has(TIMER)).toBe(false);
     expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
     expect(root.read('store')).toBe('offline\n');
   });
@@ -252,7 +252,7 @@ describe('tidying up', () => {
     runStep(root, PREPARE);
     root.put('change', '900\n');
     root.answer('curl.ready.code', '503');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { left: 'cohort', store: 'closed' } });
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { store: 'closed' } });
     expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
   });
 
@@ -277,7 +277,7 @@ describe('a query that fails is not read as "no"', () => {
   test('a timer that cannot be started does not open a closed store', () => {
     const root = staged();
     runStep(root, PREPARE);
-    root.standIn('systemd-run', '#!/bin/sh\nexit 1\n');
+    root.put('no-timer', '');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'store' } });
     expect(root.read('store')).toBe('offline\n');
   });
@@ -296,5 +296,122 @@ describe('a query that fails is not read as "no"', () => {
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'processes' } });
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'processes' } });
     expect(called(root, 'snap install')).toEqual([]);
+  });
+});
+
+describe('the timer that reopens the store', () => {
+  test('is an enabled unit on disk with a fixed deadline, and goes with the closure', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    expect(root.read(TIMER)).toMatch(/^OnCalendar=\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC\nPersistent=true$/m);
+    expect(root.has('enabled')).toBe(true);
+    runStep(root, TIDY);
+    expect([TIMER, TIMER.replace('.timer', '.service'), 'enabled'].filter((name) => root.has(name))).toEqual([]);
+  });
+
+  test('runs a service that opens the store and removes both units', () => {
+    const root = staged();
+    runStep(root, PREPARE);
+    const service = TIMER.replace('.timer', '.service');
+    expect(root.run(/^ExecStart=(.*)$/m.exec(root.read(service))[1]).code).toBe(0);
+    expect(['store', TIMER, service, 'enabled'].filter((name) => root.has(name))).toEqual([]);
+  });
+
+  test('marks a closed store as ours even while it is not active', () => {
+    const root = staged();
+    root.put('store', 'offline\n');
+    root.put(TIMER, '');
+    expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
+  });
+});
+
+describe('channel, cohort and hold after an abort', () => {
+  const BRANCH = '5.21/stable/ubuntu-24.04\n';
+  const switched = (files = {}) => {
+    const root = staged();
+    for (const [name, content] of Object.entries({ channel: BRANCH, ...files })) root.put(name, content);
+    runStep(root, { ...PREPARE, channel: '6/stable' });
+    return root;
+  };
+
+  test('a channel comes back with its branch, which snap list does not show', () => {
+    const root = switched();
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: {} });
+    expect(root.read('channel')).toBe(BRANCH);
+  });
+
+  test('track and risk come back where the branch cannot be read, and the step says so', () => {
+    const root = switched({ 'no-info': '' });
+    expect(runStep(root, TIDY)).toMatchObject({ values: { branch: 'lost' } });
+    expect(root.read('channel')).toBe('5.21/stable\n');
+  });
+
+  test('a channel that cannot be restored is not done, and the notes stay', () => {
+    const root = switched();
+    root.put('change', '900\n');
+    root.answer('curl.ready.code', '503');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'failed', values: { reason: 'channel-not-restored' } });
+    expect(root.has(`${UPGRADE}/prepared`)).toBe(true);
+  });
+
+  test('the run’s hold ends on a member without the new LXD, and stays on one with it', () => {
+    const notesAfter = (revision) => {
+      const root = switched({ notes: '-\n' });
+      runStep(root, { kind: 'hold-refreshes' });
+      root.put('rev', revision);
+      runStep(root, TIDY);
+      return root.read('notes');
+    };
+    expect([notesAfter('30131\n'), notesAfter('33000\n')]).toEqual(['-\n', 'held\n']);
+  });
+
+  test('a member that waits gets its own cohort key back once its change has ended', () => {
+    const root = switched({ key: 'MSBz+a/1=\n' });
+    root.put('hangs', '');
+    runStep(root, INSTALL);
+    root.answer('curl.ready.code', '503');
+    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
+    expect(root.run(unstageText()).stdout.toString()).toContain('status=waiting');
+    root.put('change', 'none\n');
+    expect(root.run(unstageText()).stdout.toString()).toContain('status=already');
+    expect(called(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
+    expect(root.has('var/lib/lockstep/cohort')).toBe(false);
+  });
+});
+
+describe('storage pools and networks', () => {
+  const RESOURCES = { kind: 'check-resources', member: 'm1', waitS: 1 };
+  const API = `#!/bin/sh
+cd "$LOCKSTEP_ROOT"
+for url; do :; done
+name=\${url##*/}
+case $name in
+  ready) printf 200 ;;
+  storage-pools) echo '{"metadata":["/1.0/storage-pools/local","/1.0/storage-pools/ceph"]}' ;;
+  networks) echo '{"metadata":["/1.0/networks/br1"]}' ;;
+  *'?target=m1')
+    [ -e "fails-\${name%\\?*}" ] && { echo 'curl: (22) The requested URL returned error: 500'; exit 22; }
+    if [ -e "down-\${name%\\?*}" ]; then echo '{"status":"Unavailable"}'; else echo '{"status":"Created"}'; fi ;;
+esac
+`;
+
+  test.each([
+    [[], [], { status: 'done' }],
+    [['down-ceph'], [], { status: 'done' }],
+    [['down-ceph'], ['down-br1'], { status: 'failed', values: { reason: 'unavailable', resources: 'network:br1' } }],
+    [[], ['fails-local', 'down-ceph'], { status: 'failed', values: { resources: 'pool:local,pool:ceph' } }],
+  ])('before %j, afterwards also %j', (before, after, result) => {
+    const root = staged();
+    root.standIn('curl', API);
+    for (const name of before) root.put(name, '');
+    runStep(root, PREPARE);
+    for (const name of after) root.put(name, '');
+    root.standIn('sleep', '#!/bin/sh\n');
+    expect(runStep(root, RESOURCES)).toMatchObject(result);
+  });
+
+  test('a member’s name stays one word of a URL', () => {
+    const text = compileStep({ call: { ...RESOURCES, member: "a b'$(id)*" }, timeoutMs: 1000 });
+    expect(text).toContain('find_unavailable a%20b%27%24%28id%29%2a;');
   });
 });

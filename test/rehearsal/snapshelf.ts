@@ -3,7 +3,6 @@ import type { Build } from '../../src/rehearsal/model/types.ts';
 import type { Answer, Reply, SnapFiles, Tool, ToolContext } from '../../src/rehearsal/tools/answer.ts';
 import { snap } from '../../src/rehearsal/tools/snap.ts';
 import { systemctl } from '../../src/rehearsal/tools/systemctl.ts';
-import { systemdRun } from '../../src/rehearsal/tools/systemd-run.ts';
 import type { Simulation } from './simulation.ts';
 
 const WHOLE = 1_000_000;
@@ -69,6 +68,5 @@ export function makeSnapshelf(simulation: Simulation) {
     begin: (name: string, line: string) => ask(snap, name, line),
     say: (name: string, line: string) => answerOf(snap, name, line),
     systemctl: (name: string, line: string) => answerOf(systemctl, name, line),
-    systemdRun: (name: string, line: string) => answerOf(systemdRun, name, line),
   };
 }

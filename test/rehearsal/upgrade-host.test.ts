@@ -10,6 +10,7 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT } from '../support/silent-log.ts';
+import { STORE } from '../../src/lxd/texts/store.ts';
 
 const OLD = '38767';
 const NEXT = '39480';
@@ -68,10 +69,10 @@ test('snap info names the newest of another track, too', async () => {
 });
 
 test('a timer of the host opens a closed store, whoever is gone', { tags: 'long' }, async () => {
-  const text = `snap set system store.access=offline; snap get system store.access
-systemd-run --quiet --unit=lockstep-store --on-active=1s /usr/bin/snap unset system store.access
-while snap get system store.access >/dev/null 2>&1; do sleep 0.1; done; systemctl is-active lockstep-store.timer`;
-  expect(await run('m3', text)).toMatch(/^offline\n[^]*inactive\n$/);
+  const text = `R=$LOCKSTEP_ROOT old_store=ours
+${STORE.replace('+ 1800', '+ 2')}close_store; snap get system store.access
+while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; systemctl is-active lockstep-store.timer`;
+  expect(await run('m3', text)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
 });
 
 test('a text that names a place of snapd or of Lockstep without its variable is refused', async () => {

@@ -166,22 +166,6 @@ describe('a closed store', () => {
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.member('m2').cohort).toBe(true);
   });
-
-  test('is opened again by a timer of the host, which can be stopped', () => {
-    const { simulation, systemctl, systemdRun } = onLower();
-    const line = '--unit=lockstep-store --on-active=30min snap unset system store.access';
-    expect(systemdRun('m1', line)).toMatchObject({ code: 0, err: expect.stringContaining('lockstep-store.timer') });
-    expect(systemdRun('m1', line)).toMatchObject({ code: 1 });
-    systemdRun('m2', line);
-    expect(systemctl('m1', 'stop lockstep-store.timer').code).toBe(0);
-    expect(systemctl('m1', 'stop lockstep-store.timer').code).toBe(5);
-    const ran: string[] = [];
-    simulation.world.processes.run = (member, argv) => void ran.push(`${member.name}: ${argv.join(' ')}`);
-    simulation.pass(1799);
-    expect(ran).toEqual([]);
-    simulation.pass(2);
-    expect(ran).toEqual(['m2: snap unset system store.access']);
-  });
 });
 
 test('channel and cohort are switched without a new revision', () => {

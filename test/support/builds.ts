@@ -46,6 +46,11 @@ export const BUILDS = {
   '5.21.5': buildOf('5.21.5-c5ae129', '38800', '5.21', 442, 73, true),
   '6.1': buildOf('6.1-0f1a2b3', '30200', '6', 387, 73),
   '6.6': buildOf('6.6-4c5d6e7', '38700', '6', 448, 78, true),
+  // Newer than the release table. Their counts are made up.
+  '5.21.9': buildOf('5.21.9-9a9a9a9', '42900', '5.21', 450, 73, true),
+  '5.21.10': buildOf('5.21.10-10a10a1', '43000', '5.21', 455, 73, true),
+  '6.10.1': buildOf('6.10.1-a1a1a1a', '44100', '6', 480, 90, true),
+  '6.10.2': buildOf('6.10.2-b2b2b2b', '44200', '6', 482, 90, true),
 } as const satisfies Readonly<Record<string, Build>>;
 
 export type BuildName = keyof typeof BUILDS;

@@ -207,3 +207,13 @@ async function draftApproved(
   const record = { by: 'console:bob', describedAs: 'bob', at: now, decision: 'approve', reason: null } as const;
   await store.decide({ run: id, record, required: 1, entries: [], tokenHash: null });
 }
+
+/** The patch is planned for m1 alone, because the others looked as if they waited. For tests that follow a single file. */
+export async function aRigWithOneFile(): Promise<Rig> {
+  const setOthers = (world: Rig['world'], daemon: 'waiting' | 'crash-looping'): void => {
+    for (const name of ['m2', 'm3']) world.member(name).daemon = daemon;
+  };
+  const rig = await aRig({ prepare: (world) => setOthers(world, 'waiting') });
+  setOthers(rig.world, 'crash-looping');
+  return rig;
+}

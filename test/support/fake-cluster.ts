@@ -14,7 +14,7 @@ import type { Catalogue } from '../../src/engine/deps.ts';
 import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { observationOf, UNREACHABLE } from './observation.ts';
 import { aSnap } from './member-facts.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/upgrade.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/store.ts';
 
 const HIGH = 402;
 const HEARTBEAT_MS = 10_000;

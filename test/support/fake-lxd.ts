@@ -94,6 +94,8 @@ export function act(world: FakeLxd, member: FakeMember, call: StepCall, now: num
       begin(member);
       turn(world, now);
       return 0;
+    case 'check-resources':
+      return member.daemon === 'serving' ? 0 : 5;
     case 'check-upgraded':
       return isRefreshed(member, call.revision) ? 0 : 5;
     case 'start':
@@ -141,6 +143,7 @@ export function isDone(world: FakeLxd, member: FakeMember, call: StepCall, now: 
       return isRefreshed(member, call.revision) && member.daemon !== 'serving';
     case 'check-staged':
     case 'check-upgraded':
+    case 'check-resources':
       return false;
     case 'prepare-upgrade':
       return member.prepared;

@@ -17,7 +17,7 @@ import { phraseText } from '../../src/domain/base/phrase.ts';
 
 export const RUN = requireRunId('rtest01');
 
-function inputOf(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanInput {
+export function inputOf(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanInput {
   return {
     observation,
     diagnosis: diagnose(observation, RELEASES),

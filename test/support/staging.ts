@@ -1,10 +1,11 @@
 /** A store that has a newer LXD, and members that take it: what an upgrade asks for before there is a plan. */
 import type { AppDeps } from '../../src/app/call/deps.ts';
-import type { ClusterObservation, StagedFacts } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
 import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
 import type { Session, Staging } from '../../src/domain/facts/staging.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { binaryOf } from './observation-spec.ts';
+import { staged } from './staged.ts';
 
 export const SNAP_HASH = 'a'.repeat(64);
 
@@ -15,20 +16,7 @@ export function offered(build: BuildName): OfferAnswer {
 
 /** As a look sees members on which that build lies ready. */
 export function withStaged(observation: ClusterObservation, build: BuildName): ClusterObservation {
-  const { revision, version } = BUILDS[build];
-  const facts: StagedFacts = {
-    revision,
-    version,
-    sha256: SNAP_HASH,
-    bytes: 120_000_000,
-    base: 'core24',
-    hasBase: true,
-    snapdWanted: null,
-    snapd: '2.68',
-    isSnapdTooOld: false,
-    localBuckets: 0,
-    certificateUntil: null,
-  };
+  const facts = staged(build, { sha256: SNAP_HASH, snapdWanted: null, certificateUntil: null }).facts.staged;
   const members = observation.members.map((one) =>
     one.facts === null
       ? one

@@ -5,7 +5,10 @@ import { checkWords } from '../../src/words/move-verdicts.ts';
 
 test.each<readonly [CheckReason, string]>([
   [{ of: 'no-version' }, 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
-  [{ of: 'unlisted' }, 'This version is not in the table of releases, and no number is guessed for it.'],
+  [
+    { of: 'unlisted' },
+    'This version is neither in the table of releases nor on a member, so its number of API extensions is not known.',
+  ],
   [
     { of: 'no-binary' },
     'No member that answered keeps this revision with a binary that could be read, so its number of API extensions is not known.',

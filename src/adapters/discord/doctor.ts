@@ -6,7 +6,7 @@ import { ChannelType, type APIChannel, type APIGuildMember, type APIRole } from 
 import type { DoctorCheck } from '../../app/call/deps.ts';
 import type { Api } from './api.ts';
 import { codeOf, failureOf, statusOf } from './errors.ts';
-import { inviteUrl, missingPermissions } from './permissions.ts';
+import { inviteUrl, mayMentionAll, missingPermissions } from './permissions.ts';
 import { CODES } from './refusals.ts';
 import { NO_SERVER, TOKEN_REFUSED } from '../../words/discord/refusals.ts';
 import type { CommandJson } from './registration.ts';
@@ -24,6 +24,8 @@ export interface CheckDeps {
 export interface ConfiguredChannel {
   readonly cluster: string;
   readonly channel: string;
+  /** Principals that cards mention there, as the configuration names them. */
+  readonly mentioned?: readonly string[];
 }
 
 type State = DoctorCheck['state'];
@@ -79,7 +81,7 @@ async function checkChannel(
   { api, guildId }: CheckDeps,
   bot: Bot,
   guilds: Guilds,
-  { cluster, channel: id }: ConfiguredChannel,
+  { cluster, channel: id, mentioned = [] }: ConfiguredChannel,
 ): Promise<DoctorCheck> {
   const target = `${cluster} ${id}`;
   const failed = (next: string): DoctorCheck => check('discord-channel', target, 'fail', next);
@@ -93,15 +95,25 @@ async function checkChannel(
     }
     const { member, roles, ownerId } = await guilds.find(home);
     const overwrites = 'permission_overwrites' in channel ? (channel.permission_overwrites ?? []) : [];
-    const missing = missingPermissions({
+    const standing = {
       guildId: home,
       userId: bot.userId,
       isOwner: ownerId === bot.userId,
       roleIds: member.roles,
       roles,
       overwrites,
-    });
-    if (missing.length === 0) return check('discord-channel', target, 'ok', null);
+    };
+    const missing = missingPermissions(standing);
+    if (missing.length === 0) {
+      const silent = roles.filter((role) => !role.mentionable && mentioned.includes(`discord:role:${role.id}`));
+      if (silent.length === 0 || mayMentionAll(standing)) return check('discord-channel', target, 'ok', null);
+      return check(
+        'discord-channel',
+        target,
+        'warn',
+        DISCORD_DOCTOR.notMentionable(silent.map(({ name }) => name).join(', ')),
+      );
+    }
     const name = 'name' in channel && channel.name !== null && channel.name !== undefined ? `#${channel.name}` : id;
     return failed(DISCORD_DOCTOR.allow(name, missing.join(', ')));
   } catch (error) {

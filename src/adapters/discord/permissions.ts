@@ -48,6 +48,11 @@ export function missingPermissions(standing: Standing): readonly string[] {
   return NEEDED.filter(({ flag }) => (has & flag) !== flag).map(({ name }) => name);
 }
 
+/** With this permission a mention notifies a role that is not mentionable, too. */
+export function mayMentionAll(standing: Standing): boolean {
+  return (permissionsIn(standing) & (PermissionFlagsBits.MentionEveryone | PermissionFlagsBits.Administrator)) !== 0n;
+}
+
 /** Server-wide roles first, then the channel's rules for everyone, for roles, for the bot. */
 function permissionsIn({ guildId, userId, isOwner, roleIds, roles, overwrites }: Standing): bigint {
   const all = NEEDED.reduce((sum, { flag }) => sum | flag, PermissionFlagsBits.Administrator);

@@ -5,12 +5,17 @@ import { checkMove } from '../../domain/diagnose/check-move.ts';
 import { checkWords } from '../../words/move-verdicts.ts';
 import type { Call } from '../call/call.ts';
 import { requireCluster } from '../call/clusters.ts';
-import { lookAt } from './look.ts';
+import { type Look, lookAt } from './look.ts';
 
 export async function checkBeforeMove(call: Call, name: string, to: string): Promise<void> {
   const cluster = requireCluster(call.deps, name);
   const look = await lookAt(call, cluster);
-  const answer = checkMove(look.observation, look.diagnosis, call.deps.releases, to);
+  const { observation, diagnosis } = look;
+  const { releases } = call.deps;
+  const first = checkMove(observation, diagnosis, releases, to);
+  const answer = first.reasons.some(({ of }) => of === 'unlisted')
+    ? checkMove(observation, diagnosis, releases, to, await readPublished(call, look))
+    : first;
   const data: CheckData = {
     kind: 'check',
     cluster: cluster.name,
@@ -23,4 +28,12 @@ export async function checkBeforeMove(call: Call, name: string, to: string): Pro
     reasons: answer.reasons.map(checkWords),
   };
   await look.answer({ message: checkMessage(data), data });
+}
+
+/** The versions in the store's channels, as the first reachable member sees them. */
+async function readPublished({ deps, detached }: Call, { cluster, diagnosis }: Look): Promise<readonly string[]> {
+  const asked = diagnosis.members.find(({ reachable }) => reachable)?.member;
+  const member = cluster.members.find(({ name }) => name === asked);
+  const heads = member === undefined ? [] : await deps.offers?.channels(cluster, member, detached);
+  return (heads ?? []).map(({ version }) => version);
 }

@@ -11,6 +11,7 @@ import {
   missingCommandsWords,
   noMarkerWords,
   noSnapWords,
+  storeClosedWords,
   reachFaultWords,
 } from '../../words/answers/doctor.ts';
 import { visibleClusters } from '../call/authorise.ts';
@@ -61,6 +62,7 @@ function checksOfMember(cluster: ClusterConfig, member: MemberObservation): read
     ...commandsCheck(member, target),
     clockCheck(member, target),
     markerCheck(member, target),
+    ...storeCheck(member, target),
   ];
 }
 
@@ -113,6 +115,14 @@ function markerCheck(member: MemberObservation, target: string): DoctorCheck {
   if (marker?.kind === 'unreadable') return { id: 'marker', target, state: 'warn', next: noMarkerWords() };
   if (other === null) return { id: 'marker', target, state: 'ok', next: null };
   return { id: 'marker', target, state: 'warn', next: heldWords(other) };
+}
+
+/** Silent while the store is open. */
+function storeCheck({ member, facts }: MemberObservation, target: string): readonly DoctorCheck[] {
+  const closed = facts?.storeClosed;
+  return closed === undefined
+    ? []
+    : [{ id: 'store', target, state: 'warn', next: storeClosedWords(member, closed.opensAt) }];
 }
 
 function clockCheck(member: MemberObservation, target: string): DoctorCheck {

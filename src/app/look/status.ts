@@ -9,6 +9,8 @@ import type { Call } from '../call/call.ts';
 import { explanationActions, statusActions } from './cluster-actions.ts';
 import { chosenClusters } from '../call/clusters.ts';
 import { lookAt, type Look } from './look.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import type { StartedRun } from '../../domain/says/acts.ts';
 
 /** All clusters are asked side by side; the cards come in the order of the configuration. */
 export async function showStatus(call: Call, name: string | null, sinceMs: number | null): Promise<void> {
@@ -18,8 +20,10 @@ export async function showStatus(call: Call, name: string | null, sinceMs: numbe
 }
 
 async function answerStatus(call: Call, look: Look, sinceMs: number | null): Promise<void> {
-  const { cluster, diagnosis } = look;
+  const { cluster } = look;
   const { tokenKey } = call.deps;
+  const run = await findStartedRun(call, look);
+  const diagnosis = withRun(look.diagnosis, run);
   const root = await look.answer({
     message: statusMessage({
       cluster: cluster.name,
@@ -27,7 +31,8 @@ async function answerStatus(call: Call, look: Look, sinceMs: number | null): Pro
       diagnosis,
       at: look.observation.endedAt,
       tookMs: look.tookMs,
-      actions: statusActions(tokenKey, cluster.name, diagnosis),
+      run,
+      actions: statusActions(tokenKey, cluster.name, diagnosis, run),
     }),
     data: statusData(cluster.name, diagnosis),
   });
@@ -48,16 +53,33 @@ export async function explain(call: Call, name: string | null): Promise<void> {
   await Promise.allSettled(looks);
   for (const pending of looks) {
     const look = await pending;
+    const { name: cluster } = look.cluster;
+    const run = await findStartedRun(call, look);
+    const diagnosis = withRun(look.diagnosis, run);
+    const actions = explanationActions(call.deps.tokenKey, cluster, diagnosis, run);
     await look.answer({
-      message: explanationMessage(
-        look.cluster.name,
-        look.diagnosis,
-        WHOLE_DEPTH,
-        explanationActions(call.deps.tokenKey, look.cluster.name, look.diagnosis),
-      ),
-      data: explanationData(look.cluster.name, look.diagnosis),
+      message: explanationMessage(cluster, diagnosis, WHOLE_DEPTH, actions),
+      data: explanationData(cluster, diagnosis),
     });
   }
+}
+
+async function findStartedRun({ deps }: Call, { cluster }: Look): Promise<StartedRun | null> {
+  const run = await deps.store.findActiveRun(cluster.name);
+  if (run?.state !== 'running' && run?.state !== 'paused') return null;
+  return { id: run.id, isUpgrade: run.strategy === 'upgrade', isPaused: run.state === 'paused' };
+}
+
+/** A new recovery would be refused while a run holds the cluster, so findings lead to that run. */
+function withRun(diagnosis: Diagnosis, run: StartedRun | null): Diagnosis {
+  if (run === null) return diagnosis;
+  const findings = diagnosis.findings.map(
+    (finding): Finding =>
+      finding.way.command?.name === 'recover'
+        ? { ...finding, way: { act: { of: 'follow-run', run }, command: null } }
+        : finding,
+  );
+  return { ...diagnosis, findings };
 }
 
 async function pastOf(call: Call, { cluster, observation }: Look, ms: number): Promise<Message> {

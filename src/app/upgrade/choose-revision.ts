@@ -1,5 +1,5 @@
 /**
- * Which revision an upgrade leads to: the newest of the channel that the members track, or the one that was named. Revisions are counted
+ * Which revision an upgrade leads to: the newest of the channel that the members track, or the version, revision or channel that was named. Revisions are counted
  * per architecture, so each has its own. Pure: what members, store and table say comes in.
  */
 import type { MemberName } from '../../domain/base/ids.ts';
@@ -14,27 +14,28 @@ interface Build {
   readonly revision: string;
   /** Null where only the revision was named. */
   readonly version: string | null;
-  /** Where the store has it, as far as that is known. */
-  readonly channel?: string;
 }
 
 export interface UpgradeTarget {
-  /** To be followed from then on; null where that is the one that members track. */
-  readonly channel: string | null;
+  /** `6/stable`; null where a version, a revision or nothing was named. */
+  readonly askedChannel: string | null;
   readonly revisions: ReadonlyMap<MemberName, string>;
   readonly version: string | null;
   /** What the plan is asked for: the revision, or the version where members have several. */
   readonly to: string;
 }
 
+interface KnownMember extends Pick<MemberAssessment, 'member' | 'architecture' | 'revision' | 'version'> {
+  /** The channel that it follows; a branch is shortened to `…`. */
+  readonly tracking: string | null;
+}
+
 export interface Known {
-  readonly members: readonly Pick<MemberAssessment, 'member' | 'architecture' | 'revision' | 'version'>[];
-  /** The channel that they follow. */
-  readonly tracked: string | null;
+  readonly members: readonly KnownMember[];
   /** As typed; null for the newest. */
   readonly to: string | null;
   readonly offers: ReadonlyMap<MemberName, OfferAnswer>;
-  /** By architecture; those of the tracked channel first. */
+  /** By architecture. */
   readonly heads: ReadonlyMap<string, readonly ChannelHead[]>;
   /** Builds of that version which members still keep, by architecture. */
   readonly kept: ReadonlyMap<string, string>;
@@ -42,12 +43,18 @@ export interface Known {
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
+/** Lowest first. */
+export const RISKS = ['stable', 'candidate', 'beta', 'edge'] as const;
+
 export function chooseTarget(known: Known): Result<UpgradeTarget, NoTarget> {
+  const askedChannel = channelIn(known);
   const architectures = [...new Set(known.members.map(({ architecture }) => architecture ?? ''))];
   const builds = new Map<string, Build>();
   for (const architecture of architectures) {
-    const build = known.to === null ? newest(known, architecture) : named(known, architecture, known.to.trim());
-    if (build === null) return err(notFound(known, architecture));
+    const build = buildFor(known, architecture, askedChannel);
+    if (build === null) {
+      return err(askedChannel === null ? notFound(known, architecture) : { of: 'no-channel', channel: askedChannel });
+    }
     builds.set(architecture, build);
   }
   const [first] = builds.values();
@@ -59,20 +66,37 @@ export function chooseTarget(known: Known): Result<UpgradeTarget, NoTarget> {
   );
   if (known.members.every(({ member, revision }) => revision === revisions.get(member))) {
     const { revision, version } = first;
-    return err({ of: 'there-already', revision, version, isNewest: known.to === null });
+    const switchTo = known.members.every(({ tracking }) => tracking === askedChannel) ? null : askedChannel;
+    return err({ of: 'there-already', revision, version, isNewest: known.to === null, switchTo });
   }
-  const channel = isOtherTrack(first.channel, known.tracked) ? (first.channel ?? null) : null;
   return ok({
     revisions,
-    channel,
+    askedChannel,
     version: first.version,
     to: builds.size === 1 ? first.revision : (first.version ?? ''),
   });
 }
 
-/** `6/stable` beside `5.21/stable`: a refresh would lead back to the track that is followed. */
-function isOtherTrack(channel: string | undefined, tracked: string | null): boolean {
-  return channel !== undefined && tracked !== null && channel.split('/')[0] !== tracked.split('/')[0];
+/** As `snap` reads it: a risk alone stays in the tracked track, and `latest` alone is its stable channel. */
+function channelIn({ to, members }: Known): string | null {
+  const text = to?.trim() ?? '';
+  if (text === 'latest') return 'latest/stable';
+  if (!RISKS.some((risk) => risk === text)) return text.includes('/') ? text : null;
+  const track = members[0]?.tracking?.split('/')[0];
+  return track === undefined ? text : `${track}/${text}`;
+}
+
+/** A channel without a release of its own follows the next safer one of its track. A branch is not listed, and counts as its channel. */
+export function headOf(heads: readonly ChannelHead[], channel: string): ChannelHead | null {
+  const [track, risk] = channel.split('/');
+  const followed = RISKS.slice(0, RISKS.findIndex((one) => one === risk) + 1).toReversed();
+  return followed.flatMap((one) => heads.filter((head) => head.channel === `${track}/${one}`))[0] ?? null;
+}
+
+function buildFor(known: Known, architecture: string, channel: string | null): Build | null {
+  if (known.to === null) return newest(known, architecture);
+  if (channel === null) return named(known, architecture, known.to.trim());
+  return channel.split('/').length === 2 ? headOf(known.heads.get(architecture) ?? [], channel) : null;
 }
 
 /** Where the store lets some members have it before others, the newest that one of them is offered. */
@@ -85,7 +109,7 @@ function newest({ members, offers, heads }: Known, architecture: string): Build 
       return offer?.kind === 'up-to-date' && revision !== null ? [{ revision, version }] : [];
     });
   const [highest] = builds.toSorted((a, b) => Number(b.revision) - Number(a.revision));
-  return highest ?? heads.get(architecture)?.[0] ?? null;
+  return highest ?? headOf(heads.get(architecture) ?? [], members[0]?.tracking ?? '');
 }
 
 function named(known: Known, architecture: string, to: string): Build | null {
@@ -95,7 +119,7 @@ function named(known: Known, architecture: string, to: string): Build | null {
       const offer = known.offers.get(member);
       return offer?.kind === 'offered' ? [offer] : [];
     }),
-    ...(known.heads.get(architecture) ?? []),
+    ...(known.heads.get(architecture) ?? []).toSorted((a, b) => rankOf(a) - rankOf(b)),
     ...own.flatMap(({ revision, version }) => (revision === null ? [] : [{ revision, version }])),
   ];
   if (REVISION.test(to)) return builds.find(({ revision }) => revision === to) ?? { revision: to, version: null };
@@ -103,6 +127,12 @@ function named(known: Known, architecture: string, to: string): Build | null {
   if (fitting !== undefined) return fitting;
   const kept = known.kept.get(architecture);
   return kept === undefined ? null : { revision: kept, version: to };
+}
+
+/** Of several builds of one version, the one in its own track and with the lowest risk comes first. */
+function rankOf({ channel }: ChannelHead): number {
+  const [track, risk] = channel.split('/');
+  return (track === 'latest' ? RISKS.length : 0) + RISKS.findIndex((one) => one === risk);
 }
 
 function notFound({ to, members, offers }: Known, architecture: string): NoTarget {

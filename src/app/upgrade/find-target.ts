@@ -1,6 +1,5 @@
-/** Asks members and store which revision is meant, and no more of them than it takes. */
+/** Asks the members what the store offers them, and no more than it takes. */
 import type { MemberName } from '../../domain/base/ids.ts';
-import type { Result } from '../../domain/base/result.ts';
 import type { Diagnosis } from '../../domain/diagnose/types.ts';
 import type { ClusterConfig, Member } from '../../domain/facts/cluster.ts';
 import type { ClusterObservation } from '../../domain/facts/observation.ts';
@@ -9,8 +8,7 @@ import type { ChannelHead } from '../../domain/facts/staging.ts';
 import { requestedTarget } from '../../domain/strategies/shared/target-build.ts';
 import { viewOf } from '../../domain/strategies/shared/view.ts';
 import type { AppDeps } from '../call/deps.ts';
-import type { NoTarget } from '../../words/answers/upgrade.ts';
-import { chooseTarget, type UpgradeTarget } from './choose-revision.ts';
+import type { Known } from './choose-revision.ts';
 
 interface Seen {
   readonly cluster: ClusterConfig;
@@ -18,18 +16,13 @@ interface Seen {
   readonly diagnosis: Diagnosis;
 }
 
-export async function findTarget(
-  deps: AppDeps,
-  seen: Seen,
-  to: string | null,
-): Promise<Result<UpgradeTarget, NoTarget>> {
-  const { members } = seen.diagnosis;
+/** The list of channels is needed unless every member has said what its own channel offers, and nothing else was asked for. */
+export async function readKnown(deps: AppDeps, seen: Seen, to: string | null): Promise<Known> {
+  const members = seen.diagnosis.members.map((one) => ({ ...one, tracking: trackedBy(seen, one.member) }));
   const offers = await offersFor(deps, seen);
-  const tracked = trackedBy(seen, members[0]?.member);
-  const known = { members, tracked, to, offers, heads: new Map<string, readonly ChannelHead[]>(), kept: new Map() };
-  const first = chooseTarget(known);
-  if (first.ok || (first.error.of !== 'no-version' && first.error.of !== 'store-silent')) return first;
-  return chooseTarget({ ...known, heads: await headsFor(deps, seen), kept: keptFor(deps, seen, to) });
+  const isEnough = to === null && members.every(({ member }) => (offers.get(member)?.kind ?? 'unknown') !== 'unknown');
+  const heads = isEnough ? new Map<string, readonly ChannelHead[]>() : await headsFor(deps, seen);
+  return { members, to, offers, heads, kept: keptFor(deps, seen, to) };
 }
 
 async function offersFor({ offers }: AppDeps, { cluster }: Seen): Promise<ReadonlyMap<MemberName, OfferAnswer>> {
@@ -45,7 +38,7 @@ function trackedBy({ observation }: Seen, member: MemberName | undefined): strin
   return observation.members.find((one) => one.member === member)?.facts?.snap?.tracking ?? null;
 }
 
-/** One member of each architecture speaks for the others; the channel that it tracks comes first. */
+/** One member of each architecture speaks for the others. */
 async function headsFor({ offers }: AppDeps, seen: Seen): Promise<ReadonlyMap<string, readonly ChannelHead[]>> {
   const { cluster, diagnosis } = seen;
   const speakers = new Map<string, Member>();
@@ -56,11 +49,7 @@ async function headsFor({ offers }: AppDeps, seen: Seen): Promise<ReadonlyMap<st
   const { signal } = new AbortController();
   const heads = [...speakers].map(async ([architecture, member]) => {
     const said = (await offers?.channels(cluster, member, signal)) ?? [];
-    const tracked = trackedBy(seen, member.name);
-    return [
-      architecture,
-      said.toSorted((a, b) => Number(b.channel === tracked) - Number(a.channel === tracked)),
-    ] as const;
+    return [architecture, said] as const;
   });
   return new Map(await Promise.all(heads));
 }

@@ -2,8 +2,8 @@
  * `upgrade`: a look, the same snap laid ready on every member, a second look that reads it, and then a plan that waits for approval like
  * any other. Owns the way up to the plan; nothing that runs is changed on it.
  */
-import { stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
-import { type ClusterName, type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
+import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
+import { type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
 import { shortVersion } from '../../words/cards/values.ts';
 import type { ClusterConfig } from '../../domain/facts/cluster.ts';
 import type { Staging } from '../../domain/facts/staging.ts';
@@ -15,13 +15,18 @@ import type { Run } from '../../domain/run/run.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import { VERBS } from '../../lxd/verbs/index.ts';
 import { notDone } from '../../words/answers/not-done.ts';
-import { mendFirstWords, noTargetNext, noTargetWords, otherFileWords } from '../../words/answers/upgrade.ts';
+import {
+  mendFirstWords,
+  type NoTarget,
+  noTargetNext,
+  noTargetWords,
+  otherFileWords,
+} from '../../words/answers/upgrade.ts';
 import { plannedInWords } from '../../words/planned.ts';
 import { stagingWords } from '../../words/staging.ts';
 import { refuse, renderRefusal } from '../call/answer.ts';
 import { refusalOf, refusedRole } from '../call/authorise.ts';
 import type { Call } from '../call/call.ts';
-import type { AppDeps } from '../call/deps.ts';
 import { requireCluster } from '../call/clusters.ts';
 import { entryBy } from '../call/entries.ts';
 import { lookAt, type Look } from '../look/look.ts';
@@ -30,15 +35,20 @@ import { compilePlan, draft, heldBy } from '../run/draft.ts';
 import { expireOld } from '../run/visible-runs.ts';
 import { keepCard, keepStaged, tidyStaged, whileStaging } from '../run/staged.ts';
 import { startTimeOf } from '../run/start-time.ts';
-import type { UpgradeTarget } from './choose-revision.ts';
-import { findTarget } from './find-target.ts';
-import { findLastGap } from './last-gap.ts';
+import { chooseTracking, type Tracking } from './choose-channel.ts';
+import { chooseTarget, type Known, type UpgradeTarget } from './choose-revision.ts';
+import { readKnown } from './find-target.ts';
+import { beginPreparation, endPreparation } from './preparations.ts';
+import { predictDowntime } from '../../domain/run/downtime.ts';
+import type { UpgradePreviewData } from '../../domain/data.ts';
+import { orStopped } from '../../ports/abortable.ts';
+import { lineActions } from '../call/line-button.ts';
 import { createProgressCard } from './progress-card.ts';
 import { lxd } from '../../domain/base/phrase.ts';
 import { STAGING_CARD } from '../../words/cards/staging.ts';
 
 export interface UpgradeRequest {
-  /** A version or a revision; null for the newest of the channel. */
+  /** A version, a revision or a channel; null for the newest of the tracked channel. */
   readonly to: string | null;
   readonly at: string | null;
   readonly reason: string | null;
@@ -47,7 +57,8 @@ export interface UpgradeRequest {
 /** For whoever mends what one member lacks, and asks again: the others keep what they have so long, in ms. */
 const KEPT_MS = 30 * 60_000;
 
-const underWay = new WeakMap<AppDeps, Set<ClusterName>>();
+/** Earlier runs that are searched for a comparable downtime. */
+const HISTORY = 50;
 
 export async function upgrade(call: Call, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
   const { deps } = call;
@@ -58,19 +69,51 @@ export async function upgrade(call: Call, cluster: ClusterConfig, request: Upgra
   if (holder !== null) return refuse(call, titleOf(cluster), heldBy(cluster, holder));
   const startsAt = startTimeOf({ cluster, at: request.at, now: deps.clock.nowMs() });
   if (!startsAt.ok) return call.tell(startsAt.error);
-  const names = underWay.get(deps) ?? new Set<ClusterName>();
-  underWay.set(deps, names);
-  if (names.has(cluster.name)) {
+  const aborted = beginPreparation(deps, cluster.name);
+  if (aborted === null) {
     const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
     return refuse(call, titleOf(cluster), refusalOf(cluster, [reason], lxd('runs')));
   }
-  names.add(cluster.name);
+  const preparing = prepareAndTidy(call, cluster, { ...request, startsAt: startsAt.value, aborted });
+  if (call.address.platform !== 'console') return preparing;
+  // The console takes one line at a time. It gets its prompt back when the person stops waiting, so that `abort` can be typed.
+  preparing.catch((cause: unknown) => {
+    if (call.detached.aborted) deps.log.error('an upgrade could not be prepared', { cluster: cluster.name }, cause);
+  });
+  await orStopped(preparing, call.detached);
+}
+
+async function prepareAndTidy(call: Call, cluster: ClusterConfig, request: Prepared): Promise<void> {
   try {
-    await prepare(call, cluster, { ...request, startsAt: startsAt.value });
+    await prepare(call, cluster, request);
   } finally {
-    names.delete(cluster.name);
-    await tidyStaged(deps);
+    endPreparation(call.deps, cluster.name, request.aborted);
+    await tidyStaged(call.deps);
   }
+}
+
+/** `--dry-run`: everything that is known without the snap. Nothing is downloaded. */
+export async function previewUpgrade(call: Call, cluster: ClusterConfig, to: string | null): Promise<void> {
+  const role = refusedRole(call.person, 'operate', cluster);
+  if (role !== null) return refuse(call, titleOf(cluster), role);
+  const chosen = await chooseUpgrade(call, cluster, to);
+  if (chosen === null) return;
+  const { look, known, target } = chosen;
+  const tracking = target.version === null ? null : chooseTracking(known, target, target.version, call.deps.releases);
+  if (tracking?.ok === false) return refusePlan(call, cluster, noTarget(cluster, tracking.error), look.answer);
+  const data: UpgradePreviewData = {
+    kind: 'upgrade-preview',
+    cluster: cluster.name,
+    version: target.version,
+    channel: tracking?.value.channel ?? null,
+    hold: tracking?.value.hold ?? null,
+    members: look.observation.members.map(({ member, facts }) => {
+      const revision = target.revisions.get(member) ?? '';
+      return { name: member, revision, download: !facts?.binaries.some((binary) => binary.revision === revision) };
+    }),
+  };
+  const line = `upgrade ${cluster.name}${to === null ? '' : ` --to ${target.askedChannel ?? target.to}`}`;
+  await look.answer({ message: previewMessage(data, nameOf(target), line), data });
 }
 
 /** As it was asked for then; a moment that is over is no moment. */
@@ -80,27 +123,50 @@ export function upgradeAgain(call: Call, { cluster, plan, reason }: Run): Promis
 
 interface Prepared extends UpgradeRequest {
   readonly startsAt: number | null;
+  readonly aborted: AbortSignal;
+}
+
+interface Chosen {
+  readonly look: Look;
+  readonly known: Known;
+  readonly target: UpgradeTarget;
 }
 
 async function prepare(call: Call, cluster: ClusterConfig, request: Prepared): Promise<void> {
+  const chosen = await chooseUpgrade(call, cluster, request.to);
+  if (chosen === null) return;
+  await whileStaging(call.deps, cluster.name, () => stageAndPlan(call, chosen, request));
+  await keepCard(call.deps.store, cluster.name, null);
+}
+
+/** Null after it has answered with a refusal. */
+async function chooseUpgrade(call: Call, cluster: ClusterConfig, to: string | null): Promise<Chosen | null> {
   const refusalFrom = (probed: ProbeResult): Refusal | null =>
-    refusalBefore(planFor(call, { ...probed, cluster }, { to: request.to, run: null }));
+    refusalBefore(planFor(call, { ...probed, cluster }, { to, run: null }));
   const look = await lookAt(
     call,
     cluster,
     planningPolicy((probed) => codesOf(refusalFrom(probed))),
   );
   const refusal = refusalFrom(look);
-  if (refusal !== null) return refusePlan(call, cluster, refusal, look.answer);
-  const target = await findTarget(call.deps, look, request.to);
-  if (!target.ok) {
-    const { error } = target;
-    const code = error.of === 'there-already' ? 'in-step' : 'unknown-version';
-    const none = refusalOf(cluster, [{ code, text: noTargetWords(error) }], noTargetNext(cluster.name, error));
-    return refusePlan(call, cluster, none, look.answer);
+  if (refusal !== null) {
+    await refusePlan(call, cluster, refusal, look.answer);
+    return null;
   }
-  await whileStaging(call.deps, cluster.name, () => stageAndPlan(call, look, target.value, request));
-  await keepCard(call.deps.store, cluster.name, null);
+  const known = await readKnown(call.deps, look, to);
+  const target = chooseTarget(known);
+  if (target.ok) return { look, known, target: target.value };
+  await refusePlan(call, cluster, noTarget(cluster, target.error), look.answer);
+  return null;
+}
+
+function noTarget(cluster: ClusterConfig, says: NoTarget): Refusal {
+  const code = says.of === 'there-already' ? 'in-step' : 'unknown-version';
+  return refusalOf(cluster, [{ code, text: noTargetWords(says) }], noTargetNext(cluster.name, says));
+}
+
+function nameOf({ version, to }: UpgradeTarget): string {
+  return version === null ? `revision ${to}` : `LXD ${shortVersion(version)}`;
 }
 
 /** Null when nothing is in the way but that nothing lies ready yet. */
@@ -119,11 +185,7 @@ type Seen = Pick<Look, 'cluster' | 'observation' | 'diagnosis'>;
 function planFor(
   { deps }: Call,
   { cluster, observation, diagnosis }: Seen,
-  {
-    to,
-    channel = null,
-    run,
-  }: { readonly to: string | null; readonly channel?: string | null; readonly run: RunId | null },
+  asked: { readonly to: string | null; readonly run: RunId | null } & Partial<Tracking>,
 ): Planned {
   return plannedInWords(
     planRecovery(
@@ -133,47 +195,47 @@ function planFor(
         cluster,
         releases: deps.releases,
         strategy: 'upgrade',
-        to,
-        channel,
+        ...asked,
         instances: 'keep',
         confirmStop: 'at-approval',
-        run,
       },
       VERBS,
     ),
   );
 }
 
-async function stageAndPlan(call: Call, look: Look, target: UpgradeTarget, request: Prepared): Promise<void> {
-  const { deps } = call;
+async function stageAndPlan(call: Call, { look, known, target }: Chosen, request: Prepared): Promise<void> {
+  const { deps, address } = call;
   const { cluster } = look;
-  const { address } = call;
+  const { startsAt, reason, aborted } = request;
   const card = createProgressCard(call, look, (id) => keepCard(deps.store, cluster.name, { address, id }));
-  const what = target.version === null ? `revision ${target.to}` : `LXD ${shortVersion(target.version)}`;
+  const endAborted = (): Promise<void> =>
+    card.end({ message: abortedMessage(cluster.name, String(aborted.reason)), data: null });
+  const what = nameOf(target);
   const viewOf = (progress: ReadonlyMap<MemberName, Staging>) => ({ cluster: cluster.name, what, progress });
-  const { revisions } = target;
+  const actions = lineActions(deps.tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster.name}` }]);
   const onProgress = (progress: ReadonlyMap<MemberName, Staging>): void => {
-    card.show({ message: stagingMessage(viewOf(progress)), data: null, interim: true });
+    card.show({ message: stagingMessage(viewOf(progress), actions), data: null, interim: true });
   };
-  const staged = (await deps.stager?.stage({ cluster, revisions, onProgress })) ?? new Map<MemberName, Staging>();
+  const staging = { cluster, revisions: target.revisions, onProgress, aborted };
+  const staged = (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, Staging>();
+  if (aborted.aborted) return endAborted();
   const failed = whyNotStaged(look, staged);
   if (failed !== null) {
     await keepStaged(deps.store, cluster.name, deps.clock.nowMs() + KEPT_MS);
     return refusePlan(call, cluster, failed, card.end);
   }
+  const [version = ''] = [...staged.values()].flatMap((one) => (one.kind === 'ready' ? [one.version] : []));
+  const tracking = chooseTracking(known, target, version, deps.releases);
+  if (!tracking.ok) return refusePlan(call, cluster, noTarget(cluster, tracking.error), card.end);
   const run = requireRunId(deps.ids.runId());
-  const planFrom = (probed: ProbeResult): Planned =>
-    planFor(call, { ...probed, cluster }, { to: target.to, channel: target.channel, run });
-  const policy = planningPolicy((probed) => {
-    const answer = planFrom(probed);
-    return answer.kind === 'refusal' ? codesOf(answer.refusal) : [];
-  });
-  const planned = planFrom(await probeCluster(call, cluster, policy));
+  const planned = await planStaged(call, cluster, { to: target.to, ...tracking.value, run });
   if (planned.kind === 'refusal') return refusePlan(call, cluster, withWay(cluster, planned.refusal), card.end);
-  const { startsAt, reason } = request;
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
-  const lastGapMs = await findLastGap(deps.store, cluster.name);
+  const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: HISTORY });
+  if (aborted.aborted) return endAborted();
+  endPreparation(deps, cluster.name, aborted);
   await card.end({ message: stagedMessage(viewOf(staged)), data: null });
   await draft(call, cluster, {
     run,
@@ -181,13 +243,27 @@ async function stageAndPlan(call: Call, look: Look, target: UpgradeTarget, reque
     compiled: compilePlan(plan),
     reason,
     incident: null,
-    upgrade: { sessions, lastGapMs },
+    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
     refusedAs: titleOf(cluster),
   });
 }
 
+async function planStaged(call: Call, cluster: ClusterConfig, asked: Parameters<typeof planFor>[2]): Promise<Planned> {
+  const planFrom = (probed: ProbeResult): Planned => planFor(call, { ...probed, cluster }, asked);
+  const policy = planningPolicy((probed) => {
+    const answer = planFrom(probed);
+    return answer.kind === 'refusal' ? codesOf(answer.refusal) : [];
+  });
+  return planFrom(await probeCluster(call, cluster, policy));
+}
+
 /** What the new LXD needs on the members: the reason names the command for it. */
-const TO_MEND: ReadonlySet<RefusalCode> = new Set(['base-missing', 'snapd-too-old', 'local-buckets']);
+const TO_MEND: ReadonlySet<RefusalCode> = new Set([
+  'base-missing',
+  'snapd-too-old',
+  'local-buckets',
+  'zfs-unsupported',
+]);
 
 function withWay(cluster: ClusterConfig, refusal: Refusal): Refusal {
   const canBeMended = refusal.reasons.every(({ code }) => TO_MEND.has(code));

@@ -1,10 +1,11 @@
 /** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
 import type { MemberName } from '../../domain/base/ids.ts';
 import type { Staging } from '../../domain/facts/staging.ts';
-import { heading, message, nextCommand, note, text } from '../build.ts';
-import type { Message } from '../message.ts';
-import { plural } from '../../words/grammar.ts';
-import { STAGING_CARD } from '../../words/cards/staging.ts';
+import { fields, heading, message, nextCommand, note, text } from '../build.ts';
+import type { Action, Message } from '../message.ts';
+import { listAll, plural } from '../../words/grammar.ts';
+import { PREVIEW_CARD, STAGING_CARD } from '../../words/cards/staging.ts';
+import type { UpgradePreviewData } from '../../domain/data.ts';
 
 export interface StagingView {
   readonly cluster: string;
@@ -16,7 +17,7 @@ export interface StagingView {
 const CELLS = 10;
 const MB = 1_000_000;
 
-export function stagingMessage({ cluster, what, progress }: StagingView): Message {
+export function stagingMessage({ cluster, what, progress }: StagingView, actions: readonly Action[] = []): Message {
   const all = [...progress.values()];
   const ready = all.filter(({ kind }) => kind === 'ready').length;
   const title = STAGING_CARD.title(cluster, what, ready, all.length);
@@ -26,11 +27,12 @@ export function stagingMessage({ cluster, what, progress }: StagingView): Messag
   const bytes = loading.reduce((sum, each) => sum + each.bytes, 0);
   const of = loading.reduce((sum, each) => sum + each.of, 0);
   const size = of === 0 ? '' : `  ${Math.round(bytes / MB)} of about ${Math.round(of / MB)} MB`;
-  return message(title, 'info', [
-    heading(title),
-    text(`${'▓'.repeat(cells)}${'░'.repeat(CELLS - cells)}${size}`),
-    note(STAGING_CARD.harmless()),
-  ]);
+  return message(
+    title,
+    'info',
+    [heading(title), text(`${'▓'.repeat(cells)}${'░'.repeat(CELLS - cells)}${size}`), note(STAGING_CARD.harmless())],
+    actions,
+  );
 }
 
 function shareOf(staging: Staging): number {
@@ -48,4 +50,29 @@ export function stagedMessage({ cluster, what, progress }: StagingView): Message
 export function brokenOffMessage(cluster: string): Message {
   const words = STAGING_CARD.brokenOff(cluster);
   return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
+}
+
+export function abortedMessage(cluster: string, by: string): Message {
+  const words = STAGING_CARD.aborted(cluster, by);
+  return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
+}
+
+/** `line`: the command that starts it. */
+export function previewMessage(
+  { cluster, members, channel, hold }: UpgradePreviewData,
+  what: string,
+  line: string,
+): Message {
+  const title = PREVIEW_CARD.title(cluster, what);
+  const downloading = members.filter(({ download }) => download).map(({ name }) => name);
+  return message(title, 'neutral', [
+    heading(title),
+    fields([
+      ['Revision', [...new Set(members.map(({ revision }) => revision))].join(' and ')],
+      ['Channel', hold === null ? PREVIEW_CARD.afterStaging() : PREVIEW_CARD.tracking(channel, hold)],
+      ['Download', downloading.length === 0 ? PREVIEW_CARD.keeps() : `on ${listAll(downloading)}`],
+    ]),
+    note(PREVIEW_CARD.unchecked()),
+    nextCommand(line),
+  ]);
 }

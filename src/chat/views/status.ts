@@ -9,13 +9,15 @@ import { releaseOf } from '../../domain/facts/release.ts';
 import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
 import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
 import { shortened, plural } from '../../words/grammar.ts';
-import { heading, message, note, table, text } from '../build.ts';
+import { heading, message, note, phraseParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../words/cards/values.ts';
 import { describeDuration } from '../../words/spans.ts';
 import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
 import { memberRows } from './members.ts';
 import { STATUS_CARD, askingWords, type ProbeAttempt } from '../../words/cards/status.ts';
+import type { StartedRun } from '../../domain/says/acts.ts';
+import { startedRunWords } from '../../words/acts.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -24,6 +26,7 @@ export interface StatusView {
   /** When the probe ended, ms. */
   readonly at: number;
   readonly tookMs: number;
+  readonly run?: StartedRun | null;
   readonly actions: readonly Action[];
 }
 
@@ -57,13 +60,19 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
 }
 
 export function statusMessage(view: StatusView): Message {
-  const { cluster, diagnosis, actions } = view;
+  const { cluster, diagnosis, actions, run = null } = view;
   const title = `${cluster}: ${headOf(diagnosis)}`;
   const story = storyOf(diagnosis);
   return message(
     title,
     toneOf(diagnosis),
-    [heading(title), ...story.shown.map((each) => text(each)), ...rowsOf(diagnosis), readNote(view, story)],
+    [
+      heading(title),
+      ...story.shown.map((each) => text(each)),
+      ...rowsOf(diagnosis),
+      ...(run === null ? [] : [text(...phraseParts(startedRunWords(run)))]),
+      readNote(view, story),
+    ],
     actions,
   );
 }

@@ -6,7 +6,7 @@
 import { traitsOf } from '../finding/finding-kinds.ts';
 import type { MemberName } from '../base/ids.ts';
 import type { ClusterObservation } from '../facts/observation.ts';
-import { presentSeries, type ReleaseTable } from '../facts/release.ts';
+import { compareVersions, presentSeries, releaseOf, type ReleaseTable, trackOf } from '../facts/release.ts';
 import type { CheckReason } from '../says/move-verdict.ts';
 import { channelsOf } from './snap.ts';
 import { type Situation, situationOf } from './situation.ts';
@@ -34,31 +34,70 @@ interface Weighed {
   readonly notes: readonly CheckReason[];
 }
 
+/** `published`: the versions that the store's channels have. Only needed for a version that is neither in the table nor on a member. */
 export function checkMove(
   observation: ClusterObservation,
   diagnosis: Diagnosis,
   releases: ReleaseTable,
   to: string,
+  published: readonly string[] = [],
 ): CheckAnswer {
   const situation = situationOf(observation, releases);
   const answer = targetOf(situation, to);
   if (answer.kind === 'unknown') {
     const series = presentSeries(situation.releases, situation.reached);
     const fixed = series.length === 1 ? fixedIn(releases, series[0] ?? null) : null;
-    return { to, verdict: 'unknown', count: null, schema: null, fixedIn: fixed, order: [], reasons: [answer.reason] };
+    const isPublished = answer.reason.of === 'unlisted' && published.some((one) => releaseOf(one) === releaseOf(to));
+    const weighed = isPublished
+      ? weighUnmeasured(situation, diagnosis, to.trim())
+      : merge([{ unknown: [answer.reason] }]);
+    return { to, count: null, schema: null, fixedIn: fixed, ...judge(situation, weighed) };
   }
   const { target } = answer;
-  const weighed = weigh(situation, diagnosis, target, to.trim());
-  const verdict = weighed.unsafe.length > 0 ? 'unsafe' : weighed.unknown.length > 0 ? 'unknown' : 'safe';
-  return {
-    to,
-    verdict,
-    count: target.extensions,
-    schema: target.schema,
-    fixedIn: fixedIn(releases, target.series),
-    order: verdict === 'safe' ? situation.members.map((view) => view.member) : [],
-    reasons: [...weighed.unsafe, ...weighed.unknown, ...weighed.notes, ...target.notes],
-  };
+  const weighed = merge([
+    schemaPart(situation, target),
+    countPart(situation, target, to.trim()),
+    seriesPart(situation, target),
+    knowledgePart(situation, diagnosis),
+    { notes: target.notes },
+  ]);
+  const { extensions: count, schema, series } = target;
+  return { to, count, schema, fixedIn: fixedIn(releases, series), ...judge(situation, weighed) };
+}
+
+function judge(
+  situation: Situation,
+  { unsafe, unknown, notes }: Weighed,
+): Pick<CheckAnswer, 'verdict' | 'order' | 'reasons'> {
+  const verdict = unsafe.length > 0 ? 'unsafe' : unknown.length > 0 ? 'unknown' : 'safe';
+  const order = verdict === 'safe' ? situation.members.map((view) => view.member) : [];
+  return { verdict, order, reasons: [...unsafe, ...unknown, ...notes] };
+}
+
+/** Without counts, the order of releases decides: LXD supports every upgrade within a track, and a downgrade within an LTS track. */
+function weighUnmeasured(situation: Situation, diagnosis: Diagnosis, to: string): Weighed {
+  const track = trackOf(situation.releases, to);
+  const [from, ...others] = presentSeries(situation.releases, situation.reached);
+  const recorded = highestCount(situation);
+  const installed = Math.max(0, ...known(situation).map((view) => view.installed.extensions));
+  const unmeasured = [
+    knowledgePart(situation, diagnosis),
+    { notes: [{ of: 'unmeasured', cluster: situation.cluster, to }] } as const,
+  ];
+  if (track === null || from === undefined || others.length > 0 || (recorded ?? 0) > installed) {
+    return merge([{ unknown: [{ of: 'track-unknown' }] }, ...unmeasured]);
+  }
+  if (recorded === null) return merge([{ unknown: [{ of: 'no-record' }] }, ...unmeasured]);
+  const isDown = situation.reached.some(({ version }) => compareVersions(to, version ?? '') < 0);
+  if (from !== track.series) {
+    const leaves: CheckReason = { of: 'leaves-track', from, to: track.series, isDown };
+    return merge([isDown ? { unsafe: [leaves] } : { unknown: [leaves] }, ...unmeasured]);
+  }
+  if (isDown && !(track.lts && track.hasFix === true)) return merge([{ unknown: [{ of: 'unlisted' }] }, ...unmeasured]);
+  const follow: readonly CheckReason[] = isDown
+    ? []
+    : [{ of: 'others-follow', channels: channelsOf(situation.reached) }];
+  return merge([{ notes: [{ of: 'same-track', series: from, isDown }, ...follow] }, ...unmeasured]);
 }
 
 /** Highest count that is recorded or that a member brings in; null when nothing is known. */
@@ -67,13 +106,7 @@ function highestCount(situation: Situation): number | null {
   return rows.length === 0 ? null : Math.max(...rows);
 }
 
-function weigh(situation: Situation, diagnosis: Diagnosis, target: MoveTarget, to: string): Weighed {
-  const parts = [
-    schemaPart(situation, target),
-    countPart(situation, target, to),
-    seriesPart(situation, target),
-    knowledgePart(situation, diagnosis),
-  ];
+function merge(parts: readonly Partial<Weighed>[]): Weighed {
   return {
     unsafe: parts.flatMap((part) => part.unsafe ?? []),
     unknown: parts.flatMap((part) => part.unknown ?? []),

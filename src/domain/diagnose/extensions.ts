@@ -2,7 +2,7 @@
  * Which API extensions a lower binary lacks, by name. Names read from a binary come first, the release table second. Lists are
  * append-only within an LTS series alone, so the answer is a difference of sets, never a slice (lxd-facts §6).
  */
-import { findRelease } from '../facts/release.ts';
+import { trackOf } from '../facts/release.ts';
 import type { ReachedView, Situation } from './situation.ts';
 
 /** Names of the build that counts `higher` (and has `schema`), less those that `lower` has; empty when either list is unknown. */
@@ -23,7 +23,7 @@ function namesWithCount(situation: Situation, lower: ReachedView, count: number)
     const kept = view.facts.binaries.find((one) => one.extensions === count && one.names?.length === count);
     if (kept?.names) return kept.names;
   }
-  const series = lower.version === null ? null : (findRelease(situation.releases, lower.version)?.series ?? null);
+  const series = lower.version === null ? null : (trackOf(situation.releases, lower.version)?.series ?? null);
   const release = situation.releases.releases.find(
     (one) => one.extensions === count && one.series === series && (schema === null || one.schema === schema),
   );

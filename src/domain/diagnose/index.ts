@@ -29,6 +29,7 @@ import { namesOf } from './text.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { unexplainedDown } from './unexplained.ts';
 import { inStep, besidesInStep } from './in-step.ts';
+import { isSkewFailure } from './log.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -74,7 +75,7 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
  */
 function explainedBy(situation: Situation, found: readonly Finding[]): ReadonlySet<string> {
   const held = namesOf(
-    situation.reached.filter((view) => view.phase === 'waiting' || currentFatal(view)?.pattern === 'behind_fatal'),
+    situation.reached.filter((view) => view.phase === 'waiting' || isSkewFailure(currentFatal(view))),
   );
   return new Set(
     found.flatMap(({ kind, members, covers = [] }) =>

@@ -9,6 +9,7 @@ import { missingNames } from './extensions.ts';
 import { currentFatal, type ReachedView, type Situation } from './situation.ts';
 import { isServing } from './skew.ts';
 import { binaryEvidence, namesOf, rowEvidence, runningEvidence, snapEvidence } from './text.ts';
+import { isSkewFailure } from './log.ts';
 
 export function latentRules(situation: Situation): readonly Finding[] {
   return [...latentSkew(situation), ...runningDiffers(situation), ...orphans(situation)];
@@ -48,7 +49,7 @@ function latentSkew(situation: Situation): readonly Finding[] {
 
 /** Its start has ended, or waits, at the rows of the others. */
 function isHeldBack(view: ReachedView): boolean {
-  return view.phase === 'waiting' || currentFatal(view)?.pattern === 'behind_fatal';
+  return view.phase === 'waiting' || isSkewFailure(currentFatal(view));
 }
 
 /** What the daemon counts for rows and checks; null when unknown. */

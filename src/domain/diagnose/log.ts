@@ -12,7 +12,10 @@ const CAME_UP = new Set(['notify_failed', 'out_of_date', 'auto_update']);
 const WRAPPERS = new Set(['daemon_start_failed', 'global_db_failed', 'snap_failed']);
 
 /** The leader of the database ended under a start: that start says nothing of its own cause. Crash-looping members do that to each other. */
-const LEADER_ENDED = 'leader_ended';
+export const LEADER_ENDED = 'leader_ended';
+
+/** The same while another voter is known to fail the version check, which explains the lost leader. Set by `lost-leader.ts`. */
+export const PEER_BEHIND = 'peer_behind';
 
 const FATAL = new Set(['fatal', 'fatal_refuse']);
 
@@ -61,8 +64,18 @@ function causeIn(log: readonly LogFact[]): LogFact | null {
   if (last === null) return null;
   const attempt = attemptOf(log, last);
   const cause = causeOfAttempt(attempt) ?? last;
-  if (cause.pattern !== LEADER_ENDED) return cause;
-  return causeIn(log.filter((line) => !attempt.includes(line))) ?? cause;
+  if (!isLostLeader(cause)) return cause;
+  const earlier = causeIn(log.filter((line) => !attempt.includes(line)));
+  return earlier !== null && isRecent(earlier, cause.at) && !isWrapper(earlier) ? earlier : cause;
+}
+
+function isLostLeader({ pattern }: LogFact): boolean {
+  return pattern === LEADER_ENDED || pattern === PEER_BEHIND;
+}
+
+/** The start failed because of version skew: on its own version check, or because another voter's failure took the leader away. */
+export function isSkewFailure(line: LogFact | null): boolean {
+  return line?.pattern === 'behind_fatal' || line?.pattern === PEER_BEHIND;
 }
 
 /** A line about the local schema reads like one about the global schema: it goes first. */
@@ -93,7 +106,7 @@ function firstOfNewest(causes: readonly LogFact[]): LogFact | null {
   return causes.find((line) => line.pattern === last?.pattern) ?? null;
 }
 
-function isFatal(line: LogFact): boolean {
+export function isFatal(line: LogFact): boolean {
   return FATAL.has(line.severity) && !NOT_OF_A_START.has(line.pattern);
 }
 
@@ -133,7 +146,7 @@ export function isRecent(line: LogFact, now: number | null): boolean {
 
 /** It says that a start failed, not why. */
 export function isWrapper(line: LogFact): boolean {
-  return line.pattern === LEADER_ENDED || (WRAPPERS.has(line.pattern) && line.said === null);
+  return isLostLeader(line) || (WRAPPERS.has(line.pattern) && line.said === null);
 }
 
 /** Whether `a` was written after `b`, by time where both have one, else by place in the log. */

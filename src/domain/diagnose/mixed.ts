@@ -10,7 +10,7 @@ import type { Told } from '../says/index.ts';
 import type { Group as GroupSays } from '../says/versions.ts';
 import { commandTo } from '../finding/way.ts';
 import { missingNames } from './extensions.ts';
-import { newestLine, waitsFor, WAITING_FOR_VERSIONS } from './log.ts';
+import { isSkewFailure, newestLine, waitsFor, WAITING_FOR_VERSIONS } from './log.ts';
 import { currentFatal, type ReachedView, type Situation } from './situation.ts';
 import { channelsOf, comesFromStore } from './snap.ts';
 import {
@@ -127,12 +127,14 @@ function upgradeWaiting(situation: Situation, views: readonly KnownView[], waiti
   const lower = rest.filter((view) => effectiveCount(view) < highest);
   // Whoever has the same LXD and does not come up fails for a reason of its own.
   const failing = rest.filter(
-    (view) => !lower.includes(view) && !isServing(view) && currentFatal(view)?.pattern !== 'behind_fatal',
+    (view) => !lower.includes(view) && !isServing(view) && !isSkewFailure(currentFatal(view)),
   );
   if (lower.length === 0 && failing.length > 0) return waitingForFailing(situation, views, waiting, failing);
   if (strayed(situation, waiting, lower)) return waitingAstray(situation, views, waiting, lower);
   const behind = lower.length === 0 ? rest : lower;
-  const refreshing = lower.filter((view) => isServing(view) && comesFromStore(view));
+  const refreshing = lower.filter(
+    (view) => isServing(view) && comesFromStore(view) && view.facts.storeClosed === undefined,
+  );
   return findingOf(
     {
       kind: 'upgrade-waiting',

@@ -14,11 +14,11 @@ interface Candidate {
   readonly ready: boolean;
 }
 
-/** Live from a serving member, else any live one, else the newest dump; of several of one rank the newest. */
+/** Live from a serving member, else any live one, else the most advanced dump; of several of one rank the newest. */
 export function chooseRows(observation: ClusterObservation): ChosenRows | null {
   const all = candidates(observation);
   const live = all.filter((one) => one.table.source === 'live');
-  const best = newest(live.filter((one) => one.ready)) ?? newest(live) ?? newest(all);
+  const best = newest(live.filter((one) => one.ready)) ?? newest(live) ?? newest(mostAdvanced(all));
   return best === null ? null : { ...best.table, member: best.member };
 }
 
@@ -43,6 +43,19 @@ function candidates(observation: ClusterObservation): readonly Candidate[] {
 /** A dump carries the member's time: take its clock's offset off, so that dumps compare. */
 function onOurClock(table: NodesTable, offsetMs: number): NodesTable {
   return table.source === 'live' ? table : { ...table, at: table.at - offsetMs };
+}
+
+/**
+ * A voter that exits before it has replayed its log dumps the state of its last raft snapshot, which can be hours older than the file.
+ * The heartbeats in a dump tell how far it really is.
+ */
+function mostAdvanced(dumps: readonly Candidate[]): readonly Candidate[] {
+  const latest = Math.max(...dumps.map(lastHeartbeat));
+  return dumps.filter((one) => lastHeartbeat(one) === latest);
+}
+
+function lastHeartbeat({ table }: Candidate): number {
+  return Math.max(0, ...table.rows.map(({ heartbeatMs }) => heartbeatMs ?? 0));
 }
 
 function newest(tables: readonly Candidate[]): Candidate | null {

@@ -18,6 +18,7 @@ import { isRecent, newestFatal, newestTrouble } from './log.ts';
 import { daemonPhase } from './phase.ts';
 import { chooseRows } from './rows.ts';
 import type { ChosenRows, MemberAssessment } from './types.ts';
+import { explainLostLeader } from './lost-leader.ts';
 
 /** A configured member: what was seen of it and what it was taken for. */
 export interface MemberView extends MemberAssessment {
@@ -41,7 +42,7 @@ export interface Situation {
 }
 
 export function situationOf(seen: ClusterObservation, releases: ReleaseTable): Situation {
-  const observation = { ...seen, members: seen.members.map(onlyAnswered) };
+  const observation = explainLostLeader({ ...seen, members: seen.members.map(onlyAnswered) });
   const rows = chooseRows(observation);
   const assessed = observation.members.map((member) => ({
     ...assess(member, observation.members, rows, releases),

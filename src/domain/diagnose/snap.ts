@@ -1,14 +1,21 @@
 /** What snapd may do to LXD: another track, a broken snap, refreshes that nothing holds, or not for long. Its changes are in `changes.ts`. */
 import { type Finding, findingOf } from '../finding/finding.ts';
-import { trackOf } from '../facts/release.ts';
+import { fitsChannel, releaseOf, snapTrackOf, trackOf } from '../facts/release.ts';
 import { commandTo } from '../finding/way.ts';
 import { memberNow, type ReachedView, type Situation } from './situation.ts';
 import { isServing, known } from './skew.ts';
 import { askCommand } from './target.ts';
-import { namesOf, oneLine, snapEvidence } from './text.ts';
+import { groupBy, namesOf, oneLine, snapEvidence } from './text.ts';
 
 export function snapRules(situation: Situation): readonly Finding[] {
-  return [...channelsDiffer(situation), ...broken(situation), ...notHeld(situation), ...heldForNow(situation)];
+  const differing = channelsDiffer(situation);
+  return [
+    ...(differing.length > 0 ? differing : channelMismatch(situation)),
+    ...broken(situation),
+    ...notHeld(situation),
+    ...heldForNow(situation),
+    ...storeClosed(situation),
+  ];
 }
 
 /**
@@ -45,7 +52,9 @@ function homeTrack(situation: Situation): string | null {
 function channelsDiffer(situation: Situation): readonly Finding[] {
   const tracked = situation.reached.flatMap((view) => {
     const channel = view.facts.snap?.tracking ?? null;
-    return channel === null || channel.endsWith('…') ? [] : [{ ...view, channel, track: channel.split('/')[0] ?? '' }];
+    return channel === null || (channel.endsWith('…') && !channel.includes('/'))
+      ? []
+      : [{ ...view, channel, track: channel.split('/')[0] ?? '' }];
   });
   const tracks = [...new Set(tracked.map(({ track }) => track))].map((track) =>
     tracked.filter((view) => view.track === track),
@@ -69,6 +78,54 @@ function channelsDiffer(situation: Situation): readonly Finding[] {
       },
     ),
   ];
+}
+
+/** All members serve an LXD of another track than the one that they follow: snapd's next refresh replaces it. */
+function channelMismatch(situation: Situation): readonly Finding[] {
+  const named = situation.reached.flatMap((view) => {
+    const [channel, release] = [view.facts.snap?.tracking ?? null, releaseOf(view.version ?? '')];
+    if (channel === null || release === null || !comesFromStore(view) || fitsChannel(release, channel)) return [];
+    const track = snapTrackOf(situation.releases, release);
+    return track === null ? [] : [{ ...view, says: { channel: oneLine(channel), release, track } }];
+  });
+  const [first] = named;
+  if (first === undefined || !situation.members.every(isServing)) return [];
+  return [
+    findingOf(
+      { kind: 'channel-mismatch', members: namesOf(named), says: first.says },
+      {
+        severity: 'warning',
+        evidence: named.map((view) =>
+          snapEvidence(view, { shows: 'tracking', channel: view.says.channel, held: view.facts.snap?.held === true }),
+        ),
+        command: commandTo('status', situation.cluster),
+      },
+    ),
+  ];
+}
+
+/** The timer's service retries for a while if snapd is busy, in ms. */
+const OVERDUE_MS = 5 * 60_000;
+
+function storeClosed(situation: Situation): readonly Finding[] {
+  const named = situation.reached.flatMap((view) => {
+    if (view.facts.storeClosed === undefined) return [];
+    const { opensAt } = view.facts.storeClosed;
+    return [{ ...view, opensAt, isOverdue: opensAt !== null && memberNow(view.observation) > opensAt + OVERDUE_MS }];
+  });
+  return groupBy(named, ({ opensAt, isOverdue }) => `${opensAt === null} ${isOverdue}`).map((group) => {
+    const deadlines = group.flatMap(({ opensAt }) => opensAt ?? []);
+    const isOverdue = group.some((view) => view.isOverdue);
+    const says = { opensAt: deadlines.length === 0 ? null : Math.min(...deadlines), isOverdue };
+    return findingOf(
+      { kind: 'store-closed', members: namesOf(group), says },
+      {
+        severity: isOverdue ? 'warning' : 'info',
+        evidence: group.map((view) => snapEvidence(view, { shows: 'store-closed', access: 'offline' })),
+        command: commandTo('status', situation.cluster),
+      },
+    );
+  });
 }
 
 function notHeld(situation: Situation): readonly Finding[] {

@@ -3,11 +3,11 @@
  * version is looked up, but a member's measured binary of that version is believed before the table.
  */
 import type { BinaryFacts } from '../facts/observation.ts';
-import { findRelease, presentSeries, type Release, type ReleaseTable, releaseOf } from '../facts/release.ts';
+import { findRelease, presentSeries, type Release, type ReleaseTable, releaseOf, trackOf } from '../facts/release.ts';
 import type { CheckReason } from '../says/move-verdict.ts';
 import type { WayCommand } from '../finding/way.ts';
 import { agreedFix } from './fix.ts';
-import type { MemberView, ReachedView, Situation } from './situation.ts';
+import type { ReachedView, Situation } from './situation.ts';
 
 export interface MoveTarget {
   readonly extensions: number;
@@ -56,15 +56,9 @@ export function fixedIn(releases: ReleaseTable, series: string | null): string |
   return releases.releases.find((one) => one.series === series && one.hasFix)?.version ?? null;
 }
 
-function releaseOfView(releases: ReleaseTable, view: MemberView): Release | null {
-  return view.version === null ? null : findRelease(releases, view.version);
-}
-
 function targetOfVersion(situation: Situation, text: string): TargetAnswer {
   const release = findRelease(situation.releases, text);
-  if (release === null) {
-    return { kind: 'unknown', reason: { of: releaseOf(text) === null ? 'no-version' : 'unlisted' } };
-  }
+  if (release === null) return targetOfUnlisted(situation, releaseOf(text));
   const measured = situation.reached.find(
     (view) =>
       view.installed?.source === 'binary' && view.version !== null && releaseOf(view.version) === release.version,
@@ -77,6 +71,24 @@ function targetOfVersion(situation: Situation, text: string): TargetAnswer {
     kind: 'known',
     target: { ...release, extensions, schema: measured?.schema ?? release.schema, names, notes },
   };
+}
+
+/** A release that is newer than the table is measured on a member that has it installed or keeps it. */
+function targetOfUnlisted(situation: Situation, version: string | null): TargetAnswer {
+  if (version === null) return { kind: 'unknown', reason: { of: 'no-version' } };
+  const track = trackOf(situation.releases, version);
+  const [binary] = situation.reached.flatMap((view) =>
+    view.facts.binaries.flatMap(({ revision }) =>
+      revision !== null && releaseOf(versionOf(view, revision) ?? '') === version ? keptBinary(view, revision) : [],
+    ),
+  );
+  if (track === null || binary === undefined) return { kind: 'unknown', reason: { of: 'unlisted' } };
+  const { extensions, schema, localSchema, names } = binary;
+  return { kind: 'known', target: { ...track, extensions, schema, localSchema, names: names ?? [], notes: [] } };
+}
+
+function versionOf(view: ReachedView, revision: string): string | null {
+  return view.revision === revision ? view.version : (view.facts.keptVersions?.[revision] ?? null);
 }
 
 function targetOfRevision(situation: Situation, revision: string): TargetAnswer {
@@ -94,8 +106,10 @@ function targetOfRevision(situation: Situation, revision: string): TargetAnswer 
     return { kind: 'unknown', reason: { of: 'several-architectures' } };
   }
   const { extensions, schema, localSchema, names } = first.binary;
-  const label = holders.find(({ view }) => view.revision === revision)?.view;
+  const [label = ''] = holders.flatMap(({ view }) => versionOf(view, revision) ?? []);
   const fits = releasesThatFit(situation, extensions, schema, label);
+  const track = fits[0] ?? trackOf(situation.releases, label);
+  const isListed = findRelease(situation.releases, label) !== null;
   const lacking = situation.members.filter((view) => !holders.some((one) => one.view.member === view.member));
   return {
     kind: 'known',
@@ -103,9 +117,9 @@ function targetOfRevision(situation: Situation, revision: string): TargetAnswer 
       extensions,
       schema,
       localSchema,
-      hasFix: agreedFix(fits),
-      series: fits[0]?.series ?? null,
-      lts: fits[0]?.lts ?? false,
+      hasFix: agreedFix(fits) ?? (isListed ? null : (track?.hasFix ?? null)),
+      series: track?.series ?? null,
+      lts: track?.lts ?? false,
       names: names ?? [],
       notes: lacking.length === 0 ? [] : [{ of: 'not-downloaded' }],
     },
@@ -122,17 +136,18 @@ function keptBinary(view: ReachedView, revision: string): readonly CountedBinary
   );
 }
 
-/** Releases with these numbers: the labelled one where the revision is installed, else those of the present series. */
+/** Releases with these numbers: in the series of the version `label`, else in the present series. None for an unlisted version. */
 function releasesThatFit(
   situation: Situation,
   extensions: number,
   schema: number | null,
-  label: MemberView | undefined,
+  label: string,
 ): readonly Release[] {
   const same = situation.releases.releases.filter(
     (one) => one.extensions === extensions && (schema === null || one.schema === schema),
   );
-  const labelled = label === undefined ? null : releaseOfView(situation.releases, label);
+  const labelled = findRelease(situation.releases, label);
+  if (labelled === null && trackOf(situation.releases, label) !== null) return [];
   if (labelled !== null) return same.filter((one) => one.series === labelled.series);
   const present = presentSeries(situation.releases, situation.reached);
   return same.filter((one) => present.includes(one.series));

@@ -6,7 +6,7 @@ import type { Told } from '../says/index.ts';
 import { commandTo } from '../finding/way.ts';
 import { saidIn } from './causes.ts';
 import { fatalEvidence, unitEvidence } from './daemon.ts';
-import { startedAt, waitsFor } from './log.ts';
+import { isSkewFailure, startedAt, waitsFor } from './log.ts';
 import { currentFatal, memberNow, type ReachedView, type Situation } from './situation.ts';
 import { clusterWorks, isServing } from './skew.ts';
 import { logEvidence, namesOf } from './text.ts';
@@ -22,7 +22,7 @@ export function unexplainedDown(situation: Situation, named: ReadonlySet<string>
   const hanging = rest.filter((view) => view.phase === 'waiting' && hangs(view));
   const starting = rest.filter((view) => view.phase === 'waiting' && !hanging.includes(view));
   const crashing = rest.filter((view) => view.phase === 'crash-looping');
-  const behind = crashing.filter((view) => currentFatal(view)?.pattern === 'behind_fatal');
+  const behind = crashing.filter((view) => isSkewFailure(currentFatal(view)));
   const silent = crashing.filter((view) => !behind.includes(view));
   // Outside the snap nothing is looked for, so that nothing is seen there is no gap.
   const unclear = rest.filter(

@@ -63,6 +63,8 @@ export interface SnapFacts {
   readonly brokenWhy?: string | null;
   /** End of the hold on refreshes, ms UTC, where it is known to have one. */
   readonly heldUntil?: number | null;
+  /** Only by the hold of all snaps, not by one of its own. */
+  readonly isHeldWithAll?: true;
 }
 
 export interface SnapChange {
@@ -123,6 +125,25 @@ export interface StagedFacts {
   readonly localBuckets: number | null;
   /** When the cluster's certificate expires, ms UTC; null where it could not be read. */
   readonly certificateUntil: number | null;
+  /** The member's running kernel, and the lowest that the snap's manual supports; null where unknown. */
+  readonly kernel: string | null;
+  readonly kernelWanted: string | null;
+  readonly zfs: ZfsFacts;
+  /** Instances and profiles with `nvidia.runtime` on; null where LXD could not be asked. */
+  readonly nvidiaRuntimeUses: number | null;
+  /** The MicroCloud snaps that are installed beside LXD. */
+  readonly companions: readonly string[];
+}
+
+interface ZfsFacts {
+  /** `2.2`: the module versions that the snap has tools for. */
+  readonly tools: readonly string[];
+  /** `2.1.5-1ubuntu6`; null where no module is loaded. */
+  readonly module: string | null;
+  /** ZFS pools of the cluster; null where LXD could not be asked. */
+  readonly pools: number | null;
+  /** The snap uses the host's tools. */
+  readonly isExternal: boolean;
 }
 
 /** The process that runs now. */
@@ -280,6 +301,10 @@ export interface MemberFacts {
   readonly stateFile: string | null;
   /** Installed revisions, the current one first, and the staged one. */
   readonly binaries: readonly BinaryFacts[];
+  /** Present while snapd's store access is off. `opensAt`: the deadline of Lockstep's timer, on the member's clock; null without one. */
+  readonly storeClosed?: { readonly opensAt: number | null };
+  /** Revision → version, of the revisions that snapd keeps; absent where none could be read. */
+  readonly keptVersions?: Readonly<Record<string, string>>;
   /** Null where nothing is staged; absent in observations from before there was staging. */
   readonly staged?: StagedFacts | null;
   readonly process: ProcessFacts | null;

@@ -35,18 +35,61 @@ export interface Track {
   readonly hasFix: boolean | null;
 }
 
-/** The track of a release, by its number also where the table ends before it; null for what names no release of a known series. */
+/** Series that became LTS in a release after the end of the table (LXD's release notes), with that release. */
+const LTS_SINCE: Readonly<Record<string, string>> = { '6': '6.10' };
+
+/** The track of a release, also of one that is newer than the table; null for a version that names no release of a known or later series. */
 export function trackOf(table: ReleaseTable, snapVersion: string): Track | null {
   const known = findRelease(table, snapVersion);
   if (known !== null) return known;
   const version = releaseOf(snapVersion);
+  if (version === null) return null;
   const series = [...new Set(table.releases.map((release) => release.series))]
-    .filter((one) => version?.startsWith(`${one}.`))
+    .filter((one) => version.startsWith(`${one}.`))
     .toSorted((a, b) => b.length - a.length)[0];
-  const newest = table.releases.findLast((release) => release.series === series);
-  if (version === null || newest === undefined) return null;
-  const isLater = version.localeCompare(newest.version, 'en', { numeric: true }) > 0;
-  return { series: newest.series, lts: newest.lts, hasFix: isLater && newest.hasFix ? true : null };
+  const newest = table.releases.findLast((release) => series === undefined || release.series === series);
+  if (newest === undefined) return null;
+  const isLater = compareVersions(version, newest.version) > 0;
+  const hasFix = isLater && newest.hasFix ? true : null;
+  if (series === undefined) return isLater ? { series: version.split('.')[0] ?? '', lts: false, hasFix } : null;
+  const since = LTS_SINCE[series];
+  return { series, lts: newest.lts || (since !== undefined && compareVersions(version, since) >= 0), hasFix };
+}
+
+/** The snap track that carries a version: `5.21`, `6`. Feature releases before series 6 each had their own, such as `5.19`. */
+export function snapTrackOf(table: ReleaseTable, snapVersion: string): string | null {
+  const track = trackOf(table, snapVersion);
+  if (track === null) return null;
+  return track.lts || Number(track.series) >= 6
+    ? track.series
+    : (releaseOf(snapVersion)?.split('.', 2).join('.') ?? null);
+}
+
+/** False where the channel's track is of another series. A track without a number, such as `latest`, can carry any version. */
+export function fitsChannel(snapVersion: string, channel: string): boolean {
+  const [track = ''] = channel.split('/');
+  const release = releaseOf(snapVersion);
+  return release === null || !/^\d+(?:\.\d+)?$/.test(track) || `${release}.`.startsWith(`${track}.`);
+}
+
+/** The LTS series that lie strictly between two series, lowest first. */
+export function ltsSeriesBetween(table: ReleaseTable, from: string, to: string): readonly string[] {
+  const order = [...new Set([...table.releases.map(({ series }) => series), from, to])];
+  return order
+    .slice(order.indexOf(from) + 1, order.indexOf(to))
+    .filter((series) => series in LTS_SINCE || table.releases.some((one) => one.series === series && one.lts));
+}
+
+/** By their leading numbers: `6.10.2` is above `6.9`, and `5.15.0-91-generic` is below `6.8`. */
+export function compareVersions(a: string, b: string): number {
+  const [left, right] = [numbersOf(a), numbersOf(b)];
+  const length = Math.max(left.length, right.length);
+  const differences = Array.from({ length }, (_, at) => (left[at] ?? 0) - (right[at] ?? 0));
+  return differences.find((difference) => difference !== 0) ?? 0;
+}
+
+function numbersOf(version: string): readonly number[] {
+  return (/^\d+(?:\.\d+)*/.exec(version)?.[0] ?? '').split('.').map(Number);
 }
 
 export function findRelease(table: ReleaseTable, snapVersion: string): Release | null {
@@ -60,6 +103,6 @@ export function presentSeries(
   table: ReleaseTable,
   members: readonly { readonly version: string | null }[],
 ): readonly string[] {
-  const releases = members.map(({ version }) => (version === null ? null : findRelease(table, version)));
-  return [...new Set(releases.flatMap((release) => release?.series ?? []))];
+  const tracks = members.map(({ version }) => (version === null ? null : trackOf(table, version)));
+  return [...new Set(tracks.flatMap((track) => track?.series ?? []))];
 }

@@ -81,6 +81,8 @@ const TRAITS = {
   'raft-node-left-over': { role: 'story', refusal: 'inventory-mismatch', settleFirst: true },
   'refresh-failed': { role: 'remark' },
   'reboot-due': { role: 'remark' },
+  'channel-mismatch': { role: 'remark' },
+  'store-closed': { role: 'remark' },
 } as const satisfies Record<string, KindTraits>;
 
 export type FindingKind = keyof typeof TRAITS;

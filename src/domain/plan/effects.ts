@@ -50,6 +50,15 @@ export interface UpgradeFacts {
   readonly schema: { readonly before: number; readonly after: number };
   /** Which the members follow from then on, where it is another one. */
   readonly channel?: string;
+  /** Refreshes are held, because the head of the channel is not this LXD. This and the next are absent in plans up to 0.1.1. */
+  readonly hold?: boolean;
+  /** Each member's snap settings after the upgrade. */
+  readonly afterwards?: readonly {
+    readonly member: MemberName;
+    readonly channel: string | null;
+    readonly inCohort: boolean;
+    readonly held: boolean;
+  }[];
 }
 
 /** The run that a rollback undoes. */

@@ -17,7 +17,7 @@ export interface Plan extends PlanEffects {
   readonly strategy: Strategy;
   /** The version or revision that was asked for, where one was. */
   readonly to?: string;
-  /** `cluster.healing_threshold` in s, as it was read: 0 while the run lasts, and this again afterwards. Absent where it is off. */
+  /** `cluster.healing_threshold` in s, as it was read: 0 while the run lasts, and this again afterwards if `restoresHealing`. Absent where it is off. */
   readonly healingS?: number;
   /** Only of a rollback. */
   readonly undoes?: Undo;
@@ -61,4 +61,9 @@ export type Planned =
 /** Whether its approval is break-glass: by its strategy, or because it takes over from another installation. */
 export function takesGlass({ strategy, takesOver }: Pick<Plan, 'strategy' | 'takesOver'>): boolean {
   return isBreakGlass(strategy) || takesOver !== undefined;
+}
+
+/** False where healing is off, and for an upgrade to an LXD that no longer has it. */
+export function restoresHealing({ stages }: Pick<Plan, 'stages'>): boolean {
+  return stages.some(({ steps }) => steps.some(({ call }) => call.kind === 'healing-back'));
 }

@@ -68,6 +68,7 @@ export const REFUSAL_CODES = [
   'local-buckets',
   'certificate-expired',
   'recover-first',
+  'zfs-unsupported',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
 

@@ -70,7 +70,12 @@ export type StepCall =
    * Note what the upgrade has to put back, keep the present snap's file, make the staged one known, follow `channel` where it is another
    * one, and close the store, so that LXD does not refresh itself meanwhile. A timer on the member opens it again in any case.
    */
-  | { readonly kind: 'prepare-upgrade'; readonly revision: string; readonly channel?: string }
+  | {
+      readonly kind: 'prepare-upgrade';
+      readonly member: MemberName;
+      readonly revision: string;
+      readonly channel?: string;
+    }
   /**
    * `snap install --no-wait` of the staged file, then wait until LXD answers, ready or not, at most `waitS`: while others are lower the
    * change can't end. `settles`: until snapd is at rest, for an LXD that is to fail until its rows are corrected.
@@ -85,8 +90,10 @@ export type StepCall =
   | { readonly kind: 'tidy-upgrade'; readonly revision: string; readonly waitS: number }
   /** systemctl start --no-block of both sockets and the service. */
   | { readonly kind: 'start' }
-  /** Wait until `/internal/ready` says 200, at most `waitS`. */
-  | { readonly kind: 'await-ready'; readonly waitS: number }
+  /** Wait until `/internal/ready` says 200, at most `waitS`. `timed`: also report when the API first answered. */
+  | { readonly kind: 'await-ready'; readonly waitS: number; readonly timed?: true }
+  /** Wait until every storage pool and network that was available on the member before the upgrade is so again, at most `waitS`. */
+  | { readonly kind: 'check-resources'; readonly member: MemberName; readonly waitS: number }
   /** Through a serving member's API: `cluster.healing_threshold` from `thresholdS` to 0. Another value than these two is a refusal. */
   | { readonly kind: 'healing-off'; readonly thresholdS: number }
   /** And from 0 to `thresholdS` again, exactly what it was. */

@@ -65,7 +65,9 @@ function planOf(view: PlannerView, strategy: Strategy, verbs: Verbs): Plan {
   const givenUp = rules.givenUp?.(view) ?? null;
   const stages = numbered(verbs, rules.stages(view));
   const healing = stages
-    .flatMap(({ steps }) => steps.map(({ call }) => (call.kind === 'healing-back' ? call.thresholdS : null)))
+    .flatMap(({ steps }) =>
+      steps.map(({ call }) => (call.kind === 'healing-back' || call.kind === 'healing-off' ? call.thresholdS : null)),
+    )
     .find((threshold) => threshold !== null);
   return {
     run: input.run,

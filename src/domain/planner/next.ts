@@ -149,5 +149,6 @@ const ACTS: Readonly<Partial<Record<RefusalCode, Act>>> = {
   'base-missing': chore('bring-snaps'),
   'snapd-too-old': chore('bring-snaps'),
   'local-buckets': chore('move-buckets'),
+  'zfs-unsupported': chore('update-zfs'),
   'certificate-expired': chore('renew-certificate'),
 };

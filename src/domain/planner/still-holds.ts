@@ -21,11 +21,21 @@ export type Holding =
       readonly mayBlur: boolean;
     };
 
+const FROM_DATABASE: ReadonlySet<string> = new Set(['row', 'rows', 'database-schema', 'healing']);
+
+/** The dumps of crash-looping members alternate between the present state and their last raft snapshot. */
+export function mayBeOutdated(diagnosis: Diagnosis): boolean {
+  return diagnosis.rows?.source === 'disk' && isRestless(diagnosis);
+}
+
 /** `input` is the question that the plan once answered, put to what is seen now. */
 export function stillHolds(approved: Plan, input: PlanInput, verbs: Verbs): Holding {
   const { observation, diagnosis } = input;
   const [changed] = changedFacts(factsOf(approved), planFacts(observation, diagnosis));
-  if (changed !== undefined) return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBlur: false };
+  if (changed !== undefined) {
+    const mayBlur = FROM_DATABASE.has(changed.was.of) && mayBeOutdated(diagnosis);
+    return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBlur };
+  }
   const what = differenceTo(approved, planRecovery({ ...input, approved }, verbs));
   return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBlur: isRestless(diagnosis) };
 }

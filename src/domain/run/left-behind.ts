@@ -4,6 +4,7 @@ import type { StepKind } from '../plan/step.ts';
 import type { RunSays } from '../says/run.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, stepsOf } from './steps.ts';
+import type { MemberName } from '../base/ids.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 
@@ -12,10 +13,10 @@ export function leftBy(run: Run, { isEnding }: { readonly isEnding: boolean }): 
   const steps = stepsOf(run);
   const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
   return [
-    ...holdLeft(ofKind),
+    ...holdLeft(ofKind, { isEnding }),
     ...healingLeft(run.plan, ofKind),
     ...splitLeft(run.plan, ofKind).map((says) => (isEnding ? { ...says, hasEnded: true } : says)),
-    ...storeLeftClosed(ofKind('tidy-upgrade').map(({ record }) => record)),
+    ...leftByTidying(ofKind('tidy-upgrade').map(({ record }) => record)),
   ];
 }
 
@@ -26,16 +27,20 @@ export function isPartlyInstalled(run: Run): boolean {
 }
 
 /** From the members' answers to `tidy-upgrade`. */
-export function storeLeftClosed(answers: readonly Pick<StepRecord, 'member' | 'note'>[]): readonly RunSays[] {
-  const closed = answers.filter(({ note }) => note?.code === 'answer' && note.values['store'] === 'closed');
-  return closed.length === 0 ? [] : [{ code: 'store-closed', members: closed.map(({ member }) => member) }];
+export function leftByTidying(answers: readonly Pick<StepRecord, 'member' | 'note'>[]): readonly RunSays[] {
+  const saying = (key: string, value: string): readonly MemberName[] =>
+    answers.filter(({ note }) => note?.code === 'answer' && note.values[key] === value).map(({ member }) => member);
+  const [closed, cohort, branch] = [saying('store', 'closed'), saying('cohort', 'left'), saying('branch', 'lost')];
+  return [
+    ...(closed.length === 0 ? [] : [{ code: 'store-closed', members: closed } as const]),
+    ...(cohort.length + branch.length === 0 ? [] : [{ code: 'settings-left', cohort, branch } as const]),
+  ];
 }
 
-/** A hold on refreshes. One that was sent and never answered for may be there or not. */
-function holdLeft(ofKind: StepsOfKind): readonly RunSays[] {
-  const released = ofKind('release-hold')
-    .filter(isDone)
-    .map(({ member }) => member);
+/** A hold on refreshes. One that was sent and never answered for may be there or not. An upgrade ends it where it installed nothing. */
+function holdLeft(ofKind: StepsOfKind, { isEnding }: { readonly isEnding: boolean }): readonly RunSays[] {
+  const untouched = isEnding ? ofKind('install-staged').filter((step) => !wasSent(step)) : [];
+  const released = [...ofKind('release-hold').filter(isDone), ...untouched].map(({ member }) => member);
   const sent = ofKind('hold-refreshes').filter((step) => wasSent(step) && !released.includes(step.member));
   return [true, false].flatMap((isSure): readonly RunSays[] => {
     const steps = sent.filter((step) => isDone(step) === isSure);
@@ -45,19 +50,21 @@ function holdLeft(ofKind: StepsOfKind): readonly RunSays[] {
 
 /** Automatic healing is off. While members look offline, only a person may put it back. */
 function healingLeft({ healingS }: Plan, ofKind: StepsOfKind): readonly RunSays[] {
-  if (healingS === undefined || ofKind('healing-back').every(isDone)) return [];
+  if (healingS === undefined || ofKind('healing-back').some(isDone)) return [];
   const setting = [...ofKind('healing-off'), ...ofKind('write-patch')];
   return setting.some(wasSent) ? [{ code: 'healing-left-off', thresholdS: healingS }] : [];
 }
 
 /** Some members have the new LXD and others not: those wait for these, and a person decides which way all go. */
-function splitLeft({ cluster, rollback }: Plan, ofKind: StepsOfKind): readonly RunSays<'upgrade-split'>[] {
+function splitLeft({ cluster, rollback, to }: Plan, ofKind: StepsOfKind): readonly RunSays<'upgrade-split'>[] {
   const installing = ofKind('install-staged');
   const have = installing.filter(isDone).map(({ member }) => member);
   const lack = installing.filter((step) => !isDone(step)).map(({ member }) => member);
   const before = typeof rollback === 'string' || rollback.code !== 'old-file' ? [] : rollback.before;
   const revision = before.find((one) => one.revision !== null)?.revision ?? null;
-  return have.length === 0 || lack.length === 0 ? [] : [{ code: 'upgrade-split', cluster, have, lack, revision }];
+  return have.length === 0 || lack.length === 0
+    ? []
+    : [{ code: 'upgrade-split', cluster, have, lack, revision, to: to ?? null }];
 }
 
 function isDone({ record }: RunStep): boolean {

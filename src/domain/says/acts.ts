@@ -1,5 +1,5 @@
 /** What a person does about a refusal, before the command that follows. */
-import type { MemberName } from '../base/ids.ts';
+import type { MemberName, RunId } from '../base/ids.ts';
 import type { ByHand } from './by-hand.ts';
 
 /** Something is done outside Lockstep, and then the cluster is read again. */
@@ -30,9 +30,18 @@ export type Chore =
   | 'check-host'
   | 'bring-snaps'
   | 'move-buckets'
+  | 'update-zfs'
   | 'renew-certificate';
 
+/** The run that holds a cluster. */
+export interface StartedRun {
+  readonly id: RunId;
+  readonly isUpgrade: boolean;
+  readonly isPaused: boolean;
+}
+
 export type ActSays =
+  | { readonly of: 'follow-run'; readonly run: StartedRun }
   /** `byHand`: what that strategy does, as a person would type it; null where it is more than that. */
   | { readonly of: 'safe-now'; readonly byHand: ByHand | null }
   | { readonly of: 'ask-again' | 'nothing' | 'keep-running' | 'other-plan' }

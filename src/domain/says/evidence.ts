@@ -88,6 +88,7 @@ interface OfSnaps {
   tracking: { readonly channel: string | null; readonly held: boolean };
   'not-held': { readonly channel: string | null };
   'held-until': { readonly until: number };
+  'store-closed': { readonly access: 'offline' };
   broken: { readonly text: string | null };
   change: { readonly id: string; readonly status: string; readonly text: string };
   offered: { readonly version: string; readonly revision: string; readonly channel: string };

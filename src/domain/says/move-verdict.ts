@@ -29,6 +29,9 @@ export type CheckReason =
   | { readonly of: 'loss'; readonly count: number; readonly names: readonly string[] }
   /** A run that moves all members down together; `to` is a user's text. */
   | { readonly of: 'planned-downgrade'; readonly cluster: ClusterName; readonly to: string }
+  /** A published release whose counts are not known; `to` is a user's text. */
+  | { readonly of: 'unmeasured'; readonly cluster: ClusterName; readonly to: string }
+  | { readonly of: 'same-track'; readonly series: string; readonly isDown: boolean }
   | { readonly of: 'no-lts'; readonly series: string }
   | { readonly of: 'leaves-track'; readonly from: string; readonly to: string; readonly isDown: boolean }
   | { readonly of: 'no-answer'; readonly members: readonly MemberName[] }

@@ -16,8 +16,8 @@ export interface Build {
 export type OutageSays =
   /** Only a patch file goes. */
   | { readonly code: 'none' }
-  /** Down already; back soon after the patch on that member. */
-  | { readonly code: 'patched'; readonly down: Members; readonly by: MemberName }
+  /** Down already; back soon after the patch `on` these members. Plans up to 0.1.1 name a single one, `by`. */
+  | { readonly code: 'patched'; readonly down: Members; readonly on?: Members; readonly by?: MemberName }
   | { readonly code: 'without-dead'; readonly down: Members; readonly dead: MemberName }
   | { readonly code: 'restarted'; readonly serving: Members; readonly all: Members }
   | { readonly code: 'live'; readonly serving: Members; readonly writer: MemberName; readonly back: Members }
@@ -29,8 +29,20 @@ export type OutageSays =
       readonly isPatched: boolean;
       readonly serving: Members;
     }
-  /** One first, then all others at once. */
-  | { readonly code: 'upgraded'; readonly members: Members; readonly to: Build };
+  /** `order`: the batches. Plans up to 0.1.1 have neither it nor `downtime`: one member first, then all others at once. */
+  | {
+      readonly code: 'upgraded';
+      readonly members: Members;
+      readonly to: Build;
+      readonly order?: readonly Members[];
+      readonly downtime?: Downtime;
+    };
+
+/**
+ * Why no member answers during an upgrade. `restart`: all members move, and the last one restarts. `partial`: the same where some have the
+ * new LXD already. `patch`: all crash-loop until the rows are patched. `none`: some member serves throughout.
+ */
+export type Downtime = 'none' | 'restart' | 'partial' | 'patch';
 
 /** Per member how many run; null where they could not be counted. */
 type Running = readonly { readonly member: MemberName; readonly count: number | null }[];
@@ -57,6 +69,10 @@ export type LastingSays =
   /** Data changes of the higher LXD. */
   | { readonly code: 'data'; readonly to: Build }
   | { readonly code: 'schema'; readonly schema: number }
+  /** The new LXD lacks a feature that the cluster uses. `uses`: instances and profiles; null where unknown. */
+  | { readonly code: 'healing-removed' }
+  | { readonly code: 'nvidia-removed'; readonly uses: number | null }
+  | { readonly code: 'extensions-removed'; readonly names: readonly string[] }
   /** Of each member's own database, from its first start on. */
   | { readonly code: 'local-schema'; readonly schema: number };
 
@@ -99,6 +115,10 @@ export type WarningSays =
   | { readonly code: 'healing'; readonly thresholdS: number; readonly isFirst: boolean }
   | { readonly code: 'maybe-alive' | 'healed-elsewhere'; readonly dead: MemberName }
   | { readonly code: 'stay-stopped' | 'change-hangs' | 'hold-stays'; readonly members: Members }
+  | { readonly code: 'kernel-old'; readonly members: Members; readonly wanted: string }
+  | { readonly code: 'microcloud'; readonly snaps: readonly string[] }
+  /** `until`: ms UTC. */
+  | { readonly code: 'hold-ends'; readonly members: Members; readonly until: number }
   /** Number of snapd's change. */
   | { readonly code: 'refresh-failed'; readonly member: MemberName; readonly change: string }
   /** Channels, as the members follow them. */

@@ -189,8 +189,12 @@ interface Leftovers {
     readonly have: readonly MemberName[];
     readonly lack: readonly MemberName[];
     readonly revision: string | null;
+    /** What the upgrade was asked for. */
+    readonly to?: string | null;
     readonly hasEnded?: boolean;
   };
+  /** Members that are not back in their cohort yet, and those whose channel was restored without its branch. */
+  'settings-left': { readonly cohort: readonly MemberName[]; readonly branch: readonly MemberName[] };
   /** The snap store was left closed on purpose, until its timer opens it. */
   'store-closed': { readonly members: readonly MemberName[] };
   /** On these the store may be closed still. */

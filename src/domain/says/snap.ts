@@ -18,6 +18,10 @@ export interface SnapSays {
   'reboot-due': Nothing;
   /** The members' own text, one line. */
   'channel-differs': { readonly channel: string; readonly home: string };
+  /** `channel`: the member's own text. `track`: that of the installed `release`. */
+  'channel-mismatch': { readonly channel: string; readonly release: string; readonly track: string };
+  /** `opensAt`: ms UTC; null where no timer of Lockstep reopens it. */
+  'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean };
   'auto-refresh-not-held':
     | { readonly of: 'free'; readonly allServe: boolean }
     /** Held until this moment, ms UTC. */

@@ -5,6 +5,7 @@
 import type { MemberName } from '../base/ids.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
 import type { EndQuestion, Unmet } from './types.ts';
+import { restoresHealing } from '../plan/plan.ts';
 
 export function checkCluster(question: EndQuestion): readonly Unmet[] {
   return [
@@ -38,7 +39,7 @@ function checkSchema({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
 /** Every member that reads the live database reads what was there before the run. */
 function checkHealing({ plan, observation, settingsAreBack }: EndQuestion): readonly Unmet[] {
   const wanted = plan.healingS;
-  if (wanted === undefined || settingsAreBack !== true) return [];
+  if (wanted === undefined || settingsAreBack !== true || !restoresHealing(plan)) return [];
   const read = observation.members.flatMap(({ facts }) =>
     facts?.nodes?.source === 'live' && facts.settings !== null ? [facts.settings.healingThresholdS ?? 0] : [],
   );

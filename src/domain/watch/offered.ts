@@ -8,7 +8,7 @@ import { buildOf } from '../diagnose/text.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
 import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
 import type { ClusterObservation } from '../facts/observation.ts';
-import { findRelease, releaseOf, type ReleaseTable } from '../facts/release.ts';
+import { findRelease, trackOf, releaseOf, type ReleaseTable } from '../facts/release.ts';
 import type { Direction } from '../says/offer.ts';
 import { commandTo } from '../finding/way.ts';
 import { type Asked, findAsked, type Follower, followersOf, type OfferMemory } from './offer-memory.ts';
@@ -84,7 +84,8 @@ function countOf({ observation, releases }: OfferedLook, { version, revision, fr
     if (binary === undefined || binary.extensions === null) continue;
     const { extensions, schema } = binary;
     const named = release?.extensions === extensions ? release : null;
-    return { extensions, schema, hasFix: named?.hasFix ?? null, release: named?.version ?? null, isMeasured: true };
+    const hasFix = (release === null ? trackOf(releases, version) : named)?.hasFix ?? null;
+    return { extensions, schema, hasFix, release: named?.version ?? null, isMeasured: true };
   }
   return release === null ? null : { ...release, release: release.version, isMeasured: false };
 }

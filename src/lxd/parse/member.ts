@@ -15,7 +15,7 @@ import { markerOf } from './marker.ts';
 import { mergeLogs, parseLog, type PatternValue } from './log.ts';
 import type { Parsed, Parts } from './part.ts';
 import { parseProcesses, type ProcessTable } from './processes.ts';
-import { parseSnapChanges, parseSnapList, withHolds } from './snap.ts';
+import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreClosed, withHolds } from './snap.ts';
 import { parseStaged } from './staged.ts';
 import { parseUnit } from './unit.ts';
 
@@ -113,6 +113,8 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
   const table = take(parseProcesses(parts));
   const api = ready === 'ready' ? take(parseApi(parts)) : null;
   const clustered = api?.clustered ?? (database.clusterAddress === undefined ? null : database.clusterAddress !== null);
+  const keptVersions = parseKeptVersions(parts);
+  const storeClosed = parseStoreClosed(parts);
   const facts: MemberFacts = {
     ...parseMachine(parts),
     clockOffsetMs: clockOffset(frame, context.sentAt, context.receivedAt),
@@ -122,6 +124,8 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
     unit: installed ? take(parseUnit(parts)) : null,
     stateFile: files?.stateFile ?? null,
     binaries: binaries.binaries,
+    ...(keptVersions === null ? {} : { keptVersions }),
+    ...(storeClosed === null ? {} : { storeClosed }),
     staged: parts.has('staged') ? take(parseStaged(parts)) : null,
     process: processOf(binaries, table),
     ready,

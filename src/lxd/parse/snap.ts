@@ -61,6 +61,7 @@ export function withHolds(snap: SnapFacts, parts: Parts, nowMs: number): SnapFac
   return {
     ...snap,
     held: snap.held || all !== null,
+    ...(!snap.held && all !== null ? { isHeldWithAll: true } : {}),
     ...(until > 0 && Number.isFinite(until) ? { heldUntil: until } : {}),
     ...(answer?.brokenWhy == null ? {} : { brokenWhy: answer.brokenWhy }),
   };
@@ -91,4 +92,22 @@ export function parseSnapChanges(parts: Parts): Parsed<readonly SnapChange[]> {
   if (changes.length === 0 && rows.length > 0 && !/no changes/i.test(text.value))
     return unparsable('changes', text.value);
   return ok(changes);
+}
+
+/** The `version:` lines of the kept revisions' `snap.yaml`, each after its path. */
+export function parseKeptVersions(parts: Parts): Readonly<Record<string, string>> | null {
+  const text = textOf(parts, 'versions');
+  const pairs = splitLines(text.ok ? text.value : '').flatMap((line) => {
+    const [, revision = '', version = ''] = /\/(\w+)\/meta\/snap\.yaml:version: *["']?([^"'\s]+)/.exec(line) ?? [];
+    return isRevision(revision) && isVersion(version) ? [[revision, version] as const] : [];
+  });
+  return pairs.length === 0 ? null : Object.fromEntries(pairs);
+}
+
+/** `snap get system store.access`, with the unit of the timer that reopens it. Null where the store is open, or snapd did not say. */
+export function parseStoreClosed(parts: Parts): { readonly opensAt: number | null } | null {
+  const [access, timer] = [textOf(parts, 'store'), textOf(parts, 'store-timer')];
+  if (!access.ok || access.value.trim() !== 'offline') return null;
+  const [, day, time] = /^OnCalendar=(\S+) (\S+) UTC$/m.exec(timer.ok ? timer.value : '') ?? [];
+  return { opensAt: day === undefined ? null : parseTime(`${day}T${time}Z`) };
 }

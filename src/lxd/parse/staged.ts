@@ -4,6 +4,7 @@ import type { StagedFacts } from '../../domain/facts/observation.ts';
 import { ok } from '../../domain/base/result.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
+import { compareVersions } from '../../domain/facts/release.ts';
 
 export function parseStaged(parts: Parts): Parsed<StagedFacts> {
   const text = textOf(parts, 'staged');
@@ -15,6 +16,7 @@ export function parseStaged(parts: Parts): Parsed<StagedFacts> {
     const value = values.get(name) ?? '';
     return value === '' || value === 'unknown' || value === 'none' ? null : value;
   };
+  const listed = (name: string): readonly string[] => (known(name) ?? '').split(',').filter((one) => one !== '');
   const revision = known('revision');
   const sha256 = known('sha256');
   const bytes = parseCount(known('bytes') ?? undefined);
@@ -32,19 +34,20 @@ export function parseStaged(parts: Parts): Parsed<StagedFacts> {
     hasBase: known('has-base') === 'yes',
     snapdWanted,
     snapd,
-    isSnapdTooOld: snapdWanted !== null && snapd !== null && isBelow(snapd, snapdWanted),
+    isSnapdTooOld: snapdWanted !== null && snapd !== null && compareVersions(snapd, snapdWanted) < 0,
     localBuckets: parseCount(known('local-buckets') ?? undefined),
     certificateUntil: certificateEnd(parts),
+    kernel: known('kernel'),
+    kernelWanted: known('kernel-wanted'),
+    zfs: {
+      tools: listed('zfs-tools'),
+      module: known('zfs-module'),
+      pools: parseCount(known('zfs-pools') ?? undefined),
+      isExternal: known('zfs-external') === 'yes',
+    },
+    nvidiaRuntimeUses: parseCount(known('nvidia-runtime') ?? undefined),
+    companions: listed('companions'),
   });
-}
-
-/** By their numbers: `2.68.3+ubuntu24.04` is below `2.75`. */
-function isBelow(version: string, wanted: string): boolean {
-  const numbers = (text: string): readonly number[] => (/^\d+(?:\.\d+)*/.exec(text)?.[0] ?? '').split('.').map(Number);
-  const have = numbers(version);
-  const need = numbers(wanted);
-  const at = need.findIndex((part, index) => part !== (have[index] ?? 0));
-  return at >= 0 && (have[at] ?? 0) < (need[at] ?? 0);
 }
 
 function certificateEnd(parts: Parts): number | null {

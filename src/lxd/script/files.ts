@@ -88,7 +88,7 @@ files() {
       line=; IFS= read -r line <"$C/lockstep/marker" || :
       printf 'marker %s %s\\n' "$(date +%s)" "$line"
     elif [ -e "$C/lockstep/marker" ] || [ -L "$C/lockstep/marker" ]; then echo 'marker unreadable'; fi
-    printf 'lxd %s\\n' "$(command -v lxd)"
+    printf 'lxd %s\\n' "$(lxd_command)"
     lacks=
     for one in ${MEMBER_COMMANDS.map(({ name }) => name).join(' ')}; do
       command -v "$one" >/dev/null || lacks="$lacks $one"
@@ -101,7 +101,10 @@ files() {
     run size 3 du -sb "$D" &
     run free 2 stat -f -c '%a %S' "$D" &
   fi
-  if [ -e "$S/current" ]; then run stop-script 2 grep -c crashed "$S/current/commands/daemon.stop"; fi
+  if [ -e "$S/current" ]; then
+    run versions 2 grep -sHm1 '^version:' "$S"/[0-9x]*/meta/snap.yaml &
+    run stop-script 2 grep -c crashed "$S/current/commands/daemon.stop"
+  fi
   wait
 }
 started() {

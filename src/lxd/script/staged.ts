@@ -1,14 +1,19 @@
 /**
- * Probe, what is staged for an upgrade. A member where nothing is pays with one test of a builtin. `staged` is written last and whole, so
+ * Probe, what is staged for an upgrade. A member where nothing is pays with two tests of a builtin. `staged` is written last and whole, so
  * that what lies beside it without it counts for nothing.
  */
 
 /** Root's alone. Holds `lxd_N.snap` and `lxd_N.assert`, what was read of them in `read/`, and `staged`. */
 export const UPGRADE_FOLDER = '$R/var/lib/lockstep/upgrade';
 
+/** Reopens the snap store that an upgrade closed. */
+export const STORE_TIMER = 'lockstep-store.timer';
+export const UNIT_FOLDER = '$R/etc/systemd/system';
+
 /** `next_binary` leaves the staged `next` revision and its binary in `file`; fails where there is none. */
 export const STAGED_SCRIPT = `G="${UPGRADE_FOLDER}"
 staged() {
+  if [ -f "${UNIT_FOLDER}/${STORE_TIMER}" ]; then run store-timer 2 head -c 4096 "${UNIT_FOLDER}/${STORE_TIMER}"; fi
   [ -f "$G/staged" ] || return 0
   run staged 2 head -c 4096 "$G/staged"
   run certificate 2 head -c 65536 "$L/cluster.crt"

@@ -166,3 +166,8 @@ const LONGEST_WAIT_S = 7200;
 export function waitText(seconds: number): string {
   return wholeNumber(seconds, 1, LONGEST_WAIT_S);
 }
+
+/** A member's name as the value of a URL parameter. It has no character that means something to a shell. */
+export function targetText(name: string): string {
+  return encodeURIComponent(name).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
+}

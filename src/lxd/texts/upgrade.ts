@@ -1,78 +1,48 @@
-/**
- * What the verbs of an upgrade share: the folder of the staged files, what the member was like before, and the store, which is closed so that
- * LXD's own refresh fails at once while the others are ahead. Somebody else's closed store stays closed.
- */
+/** What the verbs of an upgrade share: the folder of the staged files, and the member's settings from before, which are put back. */
 import { UPGRADE_FOLDER } from '../script/staged.ts';
 
-/** Ample for a run; then the member opens the store by itself, whatever has become of Lockstep. In s. */
-const STORE_S = 1800;
-/** With it the unit is gone after a failure too, so that the next one can have its name. */
-const TIMER = `systemd-run --unit=lockstep-store --collect --quiet --on-active=${String(STORE_S)} snap unset system store.access`;
-
 /**
- * Goes before the text of `tidy-upgrade` if only some members have the new LXD. A member cannot see that itself: the rows are still equal
- * for a while after an installation, until the new LXD has written its own.
+ * `remembered` leaves what was written down before the first change: `old_store` (`ours` or `closed`), `old_channel`, `old_cohort` (its key,
+ * or `no`), `old_hold`, the number of `old_instances`, and the pools and networks that were `old_unavailable`. It fails where nothing was.
  */
-export const KEEP_STORE_CLOSED = 'export LOCKSTEP_KEEP_STORE_CLOSED=yes\n';
-
-/**
- * `remembered` leaves what was written down before the first change: `old_store` (`ours` or `closed`), `old_channel`, `old_cohort`, and the
- * number of `old_instances`. It fails where nothing was. `store_state` leaves `open`, `offline`, or another word in `store`.
- *
- * `open_store` opens the store only on proof that this member will not refresh itself, which LXD does within a minute if another member
- * is ahead. Otherwise the store stays closed, its timer starts again, and `store_note` says so.
- */
-export const UPGRADE = `G="${UPGRADE_FOLDER}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap"
+export const UPGRADE = `G="${UPGRADE_FOLDER}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap" cohort_file="\${G%/*}/cohort"
 remembered() {
-  old_store=ours old_channel= old_cohort=no old_instances=
+  old_store=ours old_channel= old_cohort=no old_hold=yes old_instances= old_unavailable=
   [ -f "$notes_file" ] || return 1
-  while IFS='=' read -r key value; do
-    case $key in
+  while IFS= read -r line; do
+    value=\${line#*=}
+    case \${line%%=*} in
       store) old_store=$value ;;
       channel) old_channel=$value ;;
       cohort) old_cohort=$value ;;
+      hold) old_hold=$value ;;
       instances) old_instances=$value ;;
+      unavailable) old_unavailable=$value ;;
     esac
   done <"$notes_file" || failed reason=notes
-}
-store_state() {
-  store=$(timeout -k 1 15 snap get system store.access 2>&1) || case $store in *'configuration option'*) store=open ;; *) return 1 ;; esac
-}
-stop_timer() {
-  timeout -k 1 20 systemctl stop lockstep-store.timer 2>/dev/null
-  case $? in 0|5) ;; *) return 1 ;; esac
-}
-restart_timer() { stop_timer && timeout -k 1 20 ${TIMER}; }
-close_store() {
-  [ "$old_store" = ours ] || return 0
-  restart_timer && timeout -k 1 30 snap set system store.access=offline
-}
-rows_agree() {
-  for _ in 1 2 3; do
-    if is_ready && count_in nodes 'api_extensions < (SELECT MAX(api_extensions) FROM nodes) OR schema < (SELECT MAX(schema) FROM nodes)'; then
-      [ "$number" = 0 ]
-      return
-    fi
-    sleep 1
-  done
-  return 1
-}
-open_store() {
-  [ "$old_store" = ours ] || return 0
-  if [ -z "\${LOCKSTEP_KEEP_STORE_CLOSED:-}" ] && rows_agree; then
-    timeout -k 1 30 snap unset system store.access && stop_timer
-  elif ! store_state || [ "$store" = offline ]; then
-    store_note=store=closed
-    restart_timer
-  fi
+  [ "$old_cohort" != yes ] || old_cohort=+
 }
 `;
 
-/** `follows` leaves the `channel` of the snap. A long one is cut by snapd and ends in `…`. */
+/**
+ * `follows` leaves the tracked `channel` and the `cohort` key (or `no`). `snap list` replaces a channel's branch by `…` and has no key, so
+ * `snap info` is asked where that matters. It also asks the store, and takes half a minute where that is unreachable.
+ */
 export const FOLLOWS = `follows() {
-  channel=
+  channel= cohort=no
   table=$(timeout -k 1 15 snap list lxd) || return 1
-  while read -r name _ _ tracking _; do [ "$name" = lxd ] && channel=$tracking; done <<TABLE
+  while read -r name _ _ tracking _ words; do
+    [ "$name" = lxd ] || continue
+    channel=$tracking
+    case ,$words, in *,in-cohort,*) cohort=+ ;; esac
+  done <<TABLE
+$table
+TABLE
+  case $cohort:$channel in +:*|*…) table=$(timeout -k 1 45 snap info --verbose lxd) || table= ;; *) table= ;; esac
+  while read -r name value _; do
+    case $value in ''|*[!A-Za-z0-9+=/._-]*) continue ;; esac
+    case $name in tracking:) channel=$value ;; cohort:) cohort=$value ;; esac
+  done <<TABLE
 $table
 TABLE
   [ -n "$channel" ]
@@ -103,31 +73,79 @@ export const ANSWERS = `answers() {
 }
 `;
 
+/** `api_get PATH` leaves the `answer` of this member's LXD; it fails on an error. The caller has made sure that the unit is active. */
+const API_GET = `api_get() {
+  if command -v curl >/dev/null; then
+    answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$U" "http://lxd$1" 2>&1)
+  else
+    answer=$(timeout -k 1 12 lxc query "local:$1" 2>&1)
+  fi
+}
+`;
+
 /**
- * `tidy_up SECONDS` puts back what was written down, the store first. snapd takes no switch while its change is under way, and one on a member
- * that does not become ready can't end: then the cohort, which the installation has ended, is `left` as it is.
+ * `find_unavailable MEMBER` leaves the storage pools and networks that LXD could not bring up on this member, as `,pool:NAME,network:NAME,`.
+ * Only a request with a target returns the member's own status. Networks of other projects count as one, `network:other-projects`, on
+ * releases whose readiness check knows them.
+ */
+export const FIND_UNAVAILABLE = `${API_GET}find_unavailable() {
+  unavailable=,
+  for kind in storage-pools networks; do
+    api_get "/1.0/$kind" || return 1
+    for url in $(printf '%s' "$answer" | grep -oE "/1[.]0/$kind/[A-Za-z0-9%._:@+~-]+"); do
+      if api_get "$url?target=$1"; then
+        case $answer in *'"status":"Unavailable"'*|*'"status": "Unavailable"'*) ;; *) continue ;; esac
+      else
+        case $answer in *'error: 404'*|*' not found'*) continue ;; esac
+      fi
+      case $kind in networks) label=network ;; *) label=pool ;; esac
+      unavailable="$unavailable$label:\${url##*/},"
+    done
+  done
+  case $unavailable in *,network:*) ;; *) api_get '/internal/ready?network=true' || unavailable="\${unavailable}network:other-projects," ;; esac
+}
+`;
+
+/**
+ * `tidy_up SECONDS` puts back what was written down, the store first. A member without the new LXD gets its channel and hold back too.
+ * snapd takes no switch during a change, and the change on a member that waits for the others cannot end. The cohort, which the
+ * installation has ended, is then noted in a file that outlives the folder, and `left` says so.
  */
 export const TIDY_UP = `tidy_up() {
   left= store_note=
-  if remembered; then
-    open_store || failed reason=store
-    end=$(($(date +%s) + $1))
-    while :; do
-      snap_state && follows || failed reason=snapd
-      [ -n "$change" ] || break
-      is_ready || { left=" left=cohort"; break; }
-      [ "$(date +%s)" -lt "$end" ] || waiting reason=change-in-progress change=$change
-      sleep 1
-    done
-    if [ -z "$change" ]; then
-      if [ "$revision" != "$wanted" ] && [ "$channel" != "$old_channel" ]; then
-        case $old_channel in ''|-|*…|*..) ;; *) timeout -k 1 60 snap switch lxd --channel="$old_channel" || failed reason=snap-switch ;; esac
-      fi
-      case "$old_cohort,$notes," in
-        yes,*in-cohort,*|no,*) ;;
-        *) timeout -k 1 60 snap switch lxd --cohort=+ || failed reason=snap-switch ;;
-      esac
-    fi
-  fi
+  remembered || return 0
+  open_store || failed reason=store
+  end=$(($(date +%s) + $1))
+  while :; do
+    snap_state || failed reason=snapd
+    [ -n "$change" ] && is_ready || break
+    [ "$(date +%s)" -lt "$end" ] || waiting reason=change-in-progress change=$change
+    sleep 1
+  done
+  if [ "$revision" != "$wanted" ]; then restore_channel; restore_hold; fi
+  case "$old_cohort,$notes," in no,*|*,in-cohort,*) return 0 ;; esac
+  echo "$old_cohort" >"$cohort_file" || failed reason=write
+  restore_cohort || left="$left cohort=left"
+}
+restore_channel() {
+  follows || failed reason=snapd
+  case $old_channel in ''|-|"$channel") return 0 ;; esac
+  [ -z "$change" ] || failed reason=channel-not-restored channel=\${old_channel%/…}
+  case $old_channel in *…) case $channel in "\${old_channel%…}"*) return 0 ;; esac ;; esac
+  timeout -k 1 60 snap switch lxd --channel="\${old_channel%/…}" || failed reason=snap-switch
+  case $old_channel in *…) left=branch=lost ;; esac
+}
+restore_hold() {
+  [ "$old_hold" = no ] && [ -e "$C/lockstep/hold" ] || return 0
+  timeout -k 1 60 snap refresh --unhold lxd && rm -f "$C/lockstep/hold" || failed reason=snap-refresh-unhold
+}
+restore_cohort() {
+  [ -f "$cohort_file" ] || return 0
+  snap_state || return 1
+  case ,$notes, in
+    *,in-cohort,*) ;;
+    *) [ -z "$change" ] || return 1; timeout -k 1 60 snap switch lxd --cohort="$(first_line "$cohort_file")" || failed reason=snap-switch ;;
+  esac
+  rm -f "$cohort_file"
 }
 `;

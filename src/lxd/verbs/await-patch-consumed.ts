@@ -14,7 +14,7 @@ export const awaitPatchConsumed: Verb<Call> = {
   look,
 };
 
-/** A serving LXD never reads the file. It can be up because an earlier patch took effect late; a later step removes the file. */
+/** A serving LXD never reads the file. It can be up because another member's copy has corrected the rows; a later step removes the file. */
 function text({ waitS }: Call): Body {
   return {
     uses: ['state', 'ready'],
@@ -22,7 +22,7 @@ function text({ waitS }: Call): Body {
 end=$(($(date +%s) + ${waitText(waitS)})) rounds=0
 while [ -e "$D/patch.global.sql" ]; do
   rounds=$((rounds + 1))
-  [ $((rounds % 50)) = 0 ] && is_ready && [ -e "$D/patch.global.sql" ] && finish_done file=unread
+  [ $((rounds % 10)) = 0 ] && is_ready && [ -e "$D/patch.global.sql" ] && finish_done file=unread
   [ "$(date +%s)" -lt "$end" ] || waiting reason=still-there
   sleep 0.1
 done

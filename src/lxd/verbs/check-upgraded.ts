@@ -1,6 +1,6 @@
 /**
- * What the first member shows for all: the new LXD stays up, and the instances were left alone. Where it does not, the others have not been
- * touched, and serve.
+ * The new LXD stays up, and the instances were left alone. Checked before the next member stops: that one still serves, and the quorum
+ * needs this member's vote by then.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { snapState } from '../texts/snapd.ts';

@@ -7,6 +7,7 @@ import { awaitPatchConsumed } from './await-patch-consumed.ts';
 import { awaitReady } from './await-ready.ts';
 import { backUp } from './back-up.ts';
 import { checkRefreshed } from './check-refreshed.ts';
+import { checkResources } from './check-resources.ts';
 import { checkStaged } from './check-staged.ts';
 import { checkUpgraded } from './check-upgraded.ts';
 import { endChange } from './end-change.ts';
@@ -46,6 +47,7 @@ export const VERBS: { readonly [K in StepKind]: Verb<CallOf<K>> } = {
   start,
   'await-patch-consumed': awaitPatchConsumed,
   'await-ready': awaitReady,
+  'check-resources': checkResources,
   'remove-patch': removePatch,
   'release-hold': releaseHold,
   'healing-back': healingBack,

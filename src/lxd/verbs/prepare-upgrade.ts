@@ -4,8 +4,9 @@
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { snapState } from '../texts/snapd.ts';
-import { FOLLOWS, UPGRADE } from '../texts/upgrade.ts';
-import type { Body } from '../texts/build.ts';
+import { STORE } from '../texts/store.ts';
+import { FIND_UNAVAILABLE, FOLLOWS, UPGRADE } from '../texts/upgrade.ts';
+import { type Body, targetText } from '../texts/build.ts';
 import type { Verb } from '../verb.ts';
 
 type Call = CallOf<'prepare-upgrade'>;
@@ -13,7 +14,7 @@ type Call = CallOf<'prepare-upgrade'>;
 export const prepareUpgrade: Verb<Call> = {
   effect: 'idempotent',
   /** Some questions to snapd on a busy host, and perhaps a copy of 120 MB. */
-  timeoutMs: () => 180_000,
+  timeoutMs: () => 240_000,
   believedEarly: true,
   text,
   look,
@@ -36,20 +37,23 @@ const KEEP_OLD = `keep_old() {
 
 function text(call: Call): Body {
   return {
-    uses: [],
-    body: `${snapState(call.revision)}${UPGRADE}${FOLLOWS}${KEEP_OLD}to='${channelText(call)}'
+    uses: ['state', 'ready'],
+    body: `${snapState(call.revision)}${UPGRADE}${STORE}${FOLLOWS}${FIND_UNAVAILABLE}${KEEP_OLD}to='${channelText(call)}'
 [ -d "$G" ] || refused reason=not-staged
 snap_state && follows || failed reason=snapd
 if ! remembered; then
   store_state || failed reason=snapd
-  if [ "$store" = offline ]; then
-    timeout -k 1 10 systemctl is-active lockstep-store.timer >/dev/null
+  if [ "$store" = offline ] && [ ! -e "$units/$timer" ]; then
+    timeout -k 1 10 systemctl is-active $timer >/dev/null
     case $? in 0) ;; 3|4) old_store=closed ;; *) failed reason=systemctl ;; esac
   fi
-  case ,$notes, in *,in-cohort,*) old_cohort=yes ;; esac
-  old_channel=$channel
+  old_channel=$channel old_cohort=$cohort
+  [ "$cohort" != no ] || [ ! -s "$cohort_file" ] || old_cohort=$(first_line "$cohort_file")
+  case ,$notes, in *,held,*) ;; *) old_hold=no ;; esac
+  if is_ready && find_unavailable ${targetText(call.member)}; then old_unavailable=$unavailable; fi
 fi
-printf '%s\\n' "store=$old_store" "channel=$old_channel" "cohort=$old_cohort" >"$G/.prepared" || failed reason=write
+printf '%s\\n' "store=$old_store" "channel=$old_channel" "cohort=$old_cohort" "hold=$old_hold" "unavailable=$old_unavailable" \\
+  >"$G/.prepared" || failed reason=write
 sync "$G/.prepared" && mv -f "$G/.prepared" "$notes_file" || failed reason=write
 keep_old || failed reason=old-file
 if [ -s "$G/lxd_$wanted.assert" ]; then
@@ -67,7 +71,7 @@ finish_done store=$old_store
 function look(call: Call): Body {
   return {
     uses: [],
-    body: `${snapState(call.revision)}${UPGRADE}${FOLLOWS}to='${channelText(call)}'
+    body: `${snapState(call.revision)}${UPGRADE}${STORE}${FOLLOWS}to='${channelText(call)}'
 remembered || finish 0 not-done
 store_state && follows || finish 0 unknown reason=snapd
 [ "$store" = offline ] || finish 0 not-done store=open

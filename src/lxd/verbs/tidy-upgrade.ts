@@ -1,9 +1,10 @@
 /**
  * What an upgrade has changed beside LXD, put back: at its end, and where it came to none. The member's own revision tells which of both it
- * is: the channel stays the new one only where the new LXD is. The store comes first, whatever becomes of the rest.
+ * is: channel and hold stay the new ones only where the new LXD is. The store comes first, whatever becomes of the rest.
  */
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { snapState } from '../texts/snapd.ts';
+import { STORE } from '../texts/store.ts';
 import { FOLLOWS, TIDY_UP, UPGRADE } from '../texts/upgrade.ts';
 import { waitedMs } from '../timeouts.ts';
 import { waitText, type Body } from '../texts/build.ts';
@@ -21,17 +22,17 @@ export const tidyUpgrade: Verb<Call> = {
 };
 
 /** For the questions to snapd around the waiting. */
-const SNAPD_MS = 120_000;
+const SNAPD_MS = 180_000;
 
 function text({ revision, waitS }: Call): Body {
   return {
     uses: ['state', 'ready', 'sql'],
-    body: `${snapState(revision)}${UPGRADE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] && {
+    body: `${snapState(revision)}${UPGRADE}${STORE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] && {
   flock -w ${waitText(waitS)} 9 || waiting reason=tidying
   [ -d "$G" ] || already
   tidy_up ${waitText(waitS)}
   rm -rf "$G" || failed reason=remove
-  finish_done \${left# } $store_note
+  finish_done $left $store_note
 } 9<"$G"
 [ -d "$G" ] || already
 failed reason=remove

@@ -44,6 +44,25 @@ export function binaryName(build: Build): string {
   return `${binaryFolder(build.release)}/lxd`;
 }
 
+export function metaOf({ release, version }: Build): string {
+  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
+  const isNewer = major > 5 || (major === 5 && minor === 21 && patch >= 5);
+  return [
+    'name: lxd',
+    `version: ${version}`,
+    'summary: LXD - container and VM manager',
+    'type: app',
+    'architectures:',
+    '- amd64',
+    `base: ${isNewer ? 'core24' : 'core22'}`,
+    'assumes:',
+    '- snapd2.39',
+    'confinement: strict',
+    'grade: stable',
+    '',
+  ].join('\n');
+}
+
 export function snapName({ revision }: Pick<Build, 'revision'>): string {
   return `lxd_${revision}.snap`;
 }
@@ -79,6 +98,7 @@ export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
       const binary = place(binaryPath(build));
       if (existsSync(binary)) return;
       linkSync(join(layout.store, build.revision, 'lxd'), binary);
+      writeFileSync(place(`snap/lxd/${build.revision}/meta/snap.yaml`), metaOf(build));
       const script = place(`snap/lxd/${build.revision}/commands/daemon.stop`);
       writeFileSync(script, DAEMON_STOP, { mode: 0o755 });
       const file = place(keptSnapPath(build));

@@ -16,8 +16,9 @@ import {
 import { dirname, join } from 'node:path';
 import type { Build } from '../model/types.ts';
 import type { SnapFiles } from '../tools/answer.ts';
-import { binaryName } from './disk.ts';
+import { binaryName, metaOf } from './disk.ts';
 import type { Layout } from './layout.ts';
+import { compareVersions } from '../../domain/facts/release.ts';
 
 /** Smaller than a real one, which has 120 MB: it is read whole by whoever takes its hash. */
 export const SNAP_BYTES = 32_000_000;
@@ -44,23 +45,9 @@ function readHead(path: string): string {
   }
 }
 
-function metaOf({ release, version }: Build): string {
-  const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  const isNewer = major > 5 || (major === 5 && minor === 21 && patch >= 5);
-  return [
-    'name: lxd',
-    `version: ${version}`,
-    'summary: LXD - container and VM manager',
-    'type: app',
-    'architectures:',
-    '- amd64',
-    `base: ${isNewer ? 'core24' : 'core22'}`,
-    'assumes:',
-    '- snapd2.39',
-    'confinement: strict',
-    'grade: stable',
-    '',
-  ].join('\n');
+/** LXD 6.7 raised the minimum to ZFS 2.2. */
+function zfsToolsOf({ release }: Build): readonly string[] {
+  return compareVersions(release, '6.7') >= 0 ? ['2.2', '2.3', '2.4'] : ['0.8', '2.1', '2.2'];
 }
 
 /** `inside`: whether the rehearsal may write there. */
@@ -84,7 +71,7 @@ export function makeSnapFiles(layout: Layout, builds: readonly Build[], inside: 
       }
     },
     rename: (from, to) => renameSync(from, to),
-    contents: (build) => [binaryName(build), 'meta/snap.yaml'],
+    contents: (build) => [binaryName(build), 'meta/snap.yaml', ...zfsToolsOf(build).map((one) => `zfs-${one}/bin`)],
     unpack(build, name, target) {
       if (!inside(target)) return;
       mkdirSync(dirname(target), { recursive: true });

@@ -12,7 +12,6 @@ import type { Layout } from './layout.ts';
 export const ASKING: readonly string[] = [
   'snap',
   'systemctl',
-  'systemd-run',
   'unsquashfs',
   'journalctl',
   'lxd',

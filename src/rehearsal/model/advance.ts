@@ -93,9 +93,9 @@ function autoRefresh(world: World, member: MemberState): void {
   addChange(world, member, { kind: 'refresh-snap', summary, steps: refreshSteps(head, { cohort: true }) });
 }
 
-/** One that was stopped meanwhile is not there any more. */
+/** One that was stopped meanwhile is not there any more, and one that was restarted is not due yet. */
 function runTimer(world: World, member: MemberState, unit: string): void {
-  const timer = member.host.timers.find((one) => one.unit === unit);
+  const timer = member.host.timers.find((one) => one.unit === unit && (one.at ?? 0) <= world.state.now);
   member.host.timers = member.host.timers.filter((one) => one !== timer);
   if (timer !== undefined) world.processes.run(member, timer.argv);
 }

@@ -55,6 +55,10 @@ export function makeGlobalDatabase(nodes: readonly NodeRow[], schema: number, no
     config: table(['id', 'key', 'value'], [], 'key'),
     schema: table(['id', 'version', 'updated_at'], [{ id: 1, version: schema, updated_at: at }], 'version'),
     nodes_config: table(['id', 'node_id', 'key', 'value'], []),
+    storage_pools: table(['id', 'name', 'driver'], [{ id: 1, name: 'local', driver: 'dir' }], 'name'),
+    storage_buckets: table(['id', 'name', 'storage_pool_id'], []),
+    instances_config: table(['id', 'key', 'value'], []),
+    profiles_config: table(['id', 'key', 'value'], []),
     nodes_roles: table(['node_id', 'role'], []),
   };
 }

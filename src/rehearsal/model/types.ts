@@ -121,9 +121,11 @@ export interface Session {
   readonly app: 'lxc' | 'lxd';
 }
 
-/** Of `systemd-run --on-active`. */
+/** An active timer unit. */
 interface Timer {
   readonly unit: string;
+  /** When it elapses; absent in a rehearsal that 0.1.1 saved. */
+  readonly at?: number;
   readonly argv: readonly string[];
 }
 

@@ -94,7 +94,17 @@ function servePublic(context: ToolContext, wanted: ApiRequest, path: string, sta
     return 'error' in found ? failure(500, found.error) : success(found.members);
   }
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
-  return failure(404, 'Not Found');
+  return resource(wanted.path) ?? failure(404, 'Not Found');
+}
+
+const RESOURCES = ['storage-pools/local', 'networks/lxdbr0'];
+
+function resource(url: string): ApiResult | null {
+  const [path = ''] = url.replace('/1.0/', '').split('?');
+  const listed = RESOURCES.filter((one) => one.startsWith(`${path}/`));
+  if (listed.length > 0) return success(listed.map((one) => `/1.0/${one}`));
+  if (!RESOURCES.includes(path)) return null;
+  return success({ name: path.split('/')[1], status: 'Created' });
 }
 
 function sql(context: ToolContext, body: string, daemon: Daemon, startedAt: number): ApiResult | null {

@@ -10,13 +10,11 @@ import { pgrep } from './pgrep.ts';
 import { snap } from './snap.ts';
 import { sqlite } from './sqlite.ts';
 import { systemctl } from './systemctl.ts';
-import { systemdRun } from './systemd-run.ts';
 import { unsquashfs } from './unsquashfs.ts';
 
 const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   ['snap', snap],
   ['systemctl', systemctl],
-  ['systemd-run', systemdRun],
   ['unsquashfs', unsquashfs],
   ['journalctl', journalctl],
   ['lxd', lxd],

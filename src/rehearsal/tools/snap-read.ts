@@ -59,7 +59,7 @@ function list(world: World, member: MemberState, words: Words): Answer {
     'lxd',
     requireBuild(world.state, revision).version,
     revision,
-    member.tracking,
+    member.tracking.replace(/^([^/]+\/[^/]+\/).+$/, '$1…'),
     'canonical✓',
     notesOf(member, revision),
   ]);
@@ -163,7 +163,7 @@ function oneChange(world: World, member: MemberState, id: string, absolute: bool
 }
 
 function info(world: World, member: MemberState): Answer {
-  const channels = [...new Set([member.tracking, ...Object.keys(world.state.channels ?? {})])];
+  const channels = [...new Set([member.tracking.split('/', 2).join('/'), ...Object.keys(world.state.channels ?? {})])];
   const own = requireBuild(world.state, member.revision);
   return done(
     [
@@ -172,8 +172,9 @@ function info(world: World, member: MemberState): Answer {
       'publisher: Canonical✓',
       'snap-id:   J60k4JY0HppjwOjW8dZdYc8obXKxujRu',
       `tracking:  ${member.tracking}`,
+      ...(member.cohort ? ['cohort:    +'] : []),
       'channels:',
-      ...channels.map((channel) => {
+      ...(member.host.settings['store.access'] === 'offline' ? [] : channels).map((channel) => {
         const { version, revision } = requireBuild(world.state, headOf(world.state, member, channel));
         return `  ${channel}: ${version} 2026-11-20 (${revision}) ${SIZE} -`;
       }),

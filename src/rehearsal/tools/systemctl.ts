@@ -9,7 +9,7 @@ import { DAEMON_UNIT } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import { done, failed } from './answer.ts';
 import type { Answer, Call, Reply, ToolContext } from './answer.ts';
-import { findTimer } from './systemd-run.ts';
+import { changeTimer, isTimerActive } from './timers.ts';
 
 const SOCKET = 'snap.lxd.daemon.unix.socket';
 const USER_SOCKET = 'snap.lxd.user-daemon.unix.socket';
@@ -50,7 +50,7 @@ function readWords(argv: readonly string[]): Words {
 export function systemctl(context: ToolContext, call: Call): Reply {
   const { world, member } = context;
   const words = readWords(call.argv);
-  const isLoaded = (unit: string): boolean => UNITS.includes(unit) || findTimer(member, unit);
+  const isLoaded = (unit: string): boolean => UNITS.includes(unit) || isTimerActive(member, unit);
   if (call.argv.includes('--version')) return done('systemd 252 (252.39-1~deb12u1)\n');
   switch (words.verb) {
     case 'is-active':
@@ -63,13 +63,13 @@ export function systemctl(context: ToolContext, call: Call): Reply {
       return show(member, words);
     default:
   }
+  if (words.verb === 'daemon-reload' && call.root) return done();
   if (!CHANGES.includes(words.verb)) return failed(`Unknown command verb ${words.verb}.`);
   if (!call.root) return failed(`Failed to ${words.verb} ${words.units.join(' ')}: Access denied`);
-  const others = words.units.filter((unit) => !(words.verb === 'stop' && findTimer(member, unit)));
-  const unknown = others.find((unit) => !UNITS.includes(unit));
-  if (unknown !== undefined) return unknownUnit(words.verb, unknown);
-  member.host.timers = member.host.timers.filter(({ unit }) => !words.units.includes(unit));
-  return change(world, member, { ...words, units: others });
+  const timer = words.units.length === 1 ? changeTimer(context, words.verb, words.units[0] ?? '') : null;
+  if (timer !== null) return timer;
+  const unknown = words.units.find((unit) => !UNITS.includes(unit));
+  return unknown === undefined ? change(world, member, words) : unknownUnit(words.verb, unknown);
 }
 
 /** What would be started is looked for on the disk; what is ended has to be loaded. */
@@ -90,7 +90,7 @@ function unknownUnit(verb: string, unit: string): Answer {
 }
 
 function activeState(member: MemberState, unit: string): string {
-  if (findTimer(member, unit)) return 'active';
+  if (isTimerActive(member, unit)) return 'active';
   if (unit === DAEMON_UNIT) return member.unit.active;
   if (unit === ACTIVATION) return activating(member) === null ? 'inactive' : 'activating';
   if (unit === SOCKET) return member.socket.active ? 'active' : 'inactive';
@@ -99,7 +99,7 @@ function activeState(member: MemberState, unit: string): string {
 }
 
 function subState(member: MemberState, unit: string): string {
-  if (findTimer(member, unit)) return 'waiting';
+  if (isTimerActive(member, unit)) return 'waiting';
   if (unit === DAEMON_UNIT) return member.unit.sub;
   if (unit === ACTIVATION) return activating(member) === null ? 'dead' : 'start';
   const active = activeState(member, unit) === 'active';
@@ -109,7 +109,7 @@ function subState(member: MemberState, unit: string): string {
 
 /** Services that have sockets are `static`, on or off: what is switched off is the socket. */
 function fileState(member: MemberState, unit: string): string {
-  if (findTimer(member, unit)) return 'transient';
+  if (isTimerActive(member, unit)) return 'enabled';
   if (!UNITS.includes(unit)) return 'not-found';
   if (unit === ACTIVATION) return member.socket.enabled || member.userSocket.enabled ? 'enabled' : 'disabled';
   if (!unit.endsWith('.socket')) return 'static';
@@ -138,7 +138,7 @@ function show(member: MemberState, words: Words): Answer {
 }
 
 function factsOf(member: MemberState, unit: string): Readonly<Record<string, string>> {
-  const known = UNITS.includes(unit) || findTimer(member, unit);
+  const known = UNITS.includes(unit) || isTimerActive(member, unit);
   const common = {
     Id: unit,
     LoadState: known ? 'loaded' : 'not-found',

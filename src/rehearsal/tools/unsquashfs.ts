@@ -16,6 +16,13 @@ export function unsquashfs({ snaps }: ToolContext, { argv }: Call): Answer {
   if (snaps.size(file) === 0) return failed(`Could not open ${file}, because No such file or directory`);
   const build = snaps.identify(file);
   if (build === null) return failed(`FATAL ERROR: Can't find a valid SQUASHFS superblock on ${file}`);
+  if (flags.has('-l'))
+    return done(
+      snaps
+        .contents(build)
+        .map((name) => `${folder}/${name}\n`)
+        .join(''),
+    );
   const names = snaps.contents(build).filter((name) => wanted.length === 0 || wanted.includes(name));
   for (const name of names) {
     const place = `${folder}/${name}`;

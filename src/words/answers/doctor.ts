@@ -105,3 +105,11 @@ export function damagedTimelineWords(entry: number): string {
   const what = entry === 0 ? "The timeline's indexes are damaged" : `The timeline's chain breaks at entry ${entry}`;
   return `${what}: restore the data directory from a copy.`;
 }
+
+/** `opensAt`: ms UTC; null without a timer. */
+export function storeClosedWords(member: string, opensAt: number | null): string {
+  const closed = `The snap store is closed on ${member}, so no snap is refreshed there.`;
+  return opensAt === null
+    ? `${closed} If that is not intended: sudo snap unset system store.access`
+    : `${closed} An upgrade closed it until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
+}

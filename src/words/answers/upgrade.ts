@@ -5,6 +5,10 @@ import { type Phrase, lxd, phrase } from '../../domain/base/phrase.ts';
 export type NoTarget =
   | { readonly of: 'several-architectures' }
   | { readonly of: 'no-version'; readonly to: string }
+  /** `channel`: a user's text. */
+  | { readonly of: 'no-channel'; readonly channel: string }
+  /** The tracked channel is of another series, and the store has no track for this version. */
+  | { readonly of: 'no-track'; readonly version: string }
   /** `why`: remote text. */
   | { readonly of: 'store-silent'; readonly member: MemberName | null; readonly why: string | null }
   | {
@@ -13,6 +17,8 @@ export type NoTarget =
       readonly version: string | null;
       /** Nothing was named: it is the newest. */
       readonly isNewest: boolean;
+      /** The channel that was asked for, where members track another one. */
+      readonly switchTo: string | null;
     };
 
 export function noTargetWords(says: NoTarget): string {
@@ -21,6 +27,10 @@ export function noTargetWords(says: NoTarget): string {
       return 'The members have several architectures, and each counts its revisions by itself.';
     case 'no-version':
       return `No channel has LXD ${says.to} now, and no member keeps it.`;
+    case 'no-channel':
+      return `The store lists no channel ${says.channel} for LXD, or could not be asked.`;
+    case 'no-track':
+      return `LXD ${says.version} is not of the track that the members follow, and the store has no track for it. snapd's next refresh would replace it.`;
     case 'store-silent':
       return `What the channel has could not be asked on ${says.member ?? 'any member'}${says.why === null ? '' : `: ${says.why}`}.`;
     case 'there-already': {
@@ -39,9 +49,14 @@ export function noTargetNext(cluster: ClusterName, says: NoTarget): Phrase {
       return phrase`Name the version: ${lxd(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
       return phrase`Name its revision, as in ${lxd(`upgrade ${cluster} --to 32455`)}`;
+    case 'no-channel':
+    case 'no-track':
+      return phrase`List the channels on a member (snap info lxd) and name one, as in ${lxd(`upgrade ${cluster} --to 5.21/stable`)}`;
     case 'store-silent':
       return `Look on ${says.member ?? 'a member'}: snap refresh --list`;
     case 'there-already':
+      if (says.switchTo !== null)
+        return `To change only the channel, on each member: sudo snap switch lxd --channel=${says.switchTo}`;
       return says.isNewest
         ? phrase`For another one: ${lxd(`upgrade ${cluster} --to VERSION`)}`
         : lxd(`status ${cluster}`);

@@ -9,15 +9,19 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
 import { planWords } from '../plans/index.ts';
 import { shortened, plural } from '../grammar.ts';
-import { describeSoFar, shortVersion } from './values.ts';
+import { describeDowntime, shortVersion } from './values.ts';
 import type { CallOf } from '../../domain/plan/verb.ts';
 import { stageTitle } from '../plans/stages.ts';
+import { expectedDowntime } from '../../domain/run/downtime.ts';
+import type { LastingSays, WarningSays } from '../../domain/says/plan.ts';
+import { groupBy } from '../../domain/strategies/shared/builds.ts';
+import { PATCHED_DOWNTIME, USUAL_DOWNTIME } from '../plans/outage.ts';
 
 /** What is no part of the plan: it may be otherwise by the time that it runs. */
 export interface UpgradeAside {
   /** Who had the client of LXD open when it was planned. */
   readonly sessions: readonly Session[];
-  /** For how long nobody answered at the last upgrade of this cluster, in ms; null where there was none. */
+  /** The downtime of the last comparable upgrade of this cluster, in ms; null where there was none. */
   readonly lastGapMs: number | null;
 }
 
@@ -36,25 +40,65 @@ export function briefOf(plan: Plan, aside?: UpgradeAside): readonly Line[] {
 
 function upgradeBrief(plan: Plan, upgrade: UpgradeFacts, aside: UpgradeAside | undefined): readonly Line[] {
   const { sessions = [], lastGapMs = null } = aside ?? {};
-  const gap = lastGapMs === null ? '20 to 60 s' : `about ${describeSoFar(lastGapMs)}, as the last time`;
-  return [
+  const lasting = plan.irreversible.flatMap((one) =>
+    typeof one === 'string' ? [shortened(one, LONGEST_FINAL)] : lastingBrief(one),
+  );
+  const warnings = plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : warningBrief(one)));
+  const lines: readonly Line[] = [
     ['LXD', fromTo(upgrade)],
-    ...planWords(plan)
-      .irreversible.slice(0, 1)
-      .map((words): Line => ['For good', shortened(words, LONGEST_FINAL)]),
-    ['Outage', `nobody answers for ${gap}`],
+    ['Channel', channelWords(upgrade)],
+    ['For good', lasting.join('; ')],
+    ['Warning', warnings.join('; ')],
+    ['Outage', downtimeWords(plan, lastGapMs)],
     ['Instances', instanceWords(plan)],
-    ...(sessions.length === 0 ? [] : [['To close', sessionWords(sessions)] as const]),
+    ['To close', sessionWords(sessions)],
     ['Way back', backWords(upgrade)],
   ];
+  return lines.filter(([, words]) => words !== '');
+}
+
+function downtimeWords(plan: Plan, lastMs: number | null): string {
+  const expected = expectedDowntime(plan);
+  if (expected === 'none') return 'none: members restart in turn';
+  if (expected === 'patch') return `API down for ${PATCHED_DOWNTIME}`;
+  return `API down for ${lastMs === null ? USUAL_DOWNTIME : `about ${describeDowntime(lastMs)}, as last time`}`;
+}
+
+/** `5.21/stable, in cohort, held`; where members differ, each group with its names. */
+function channelWords({ afterwards, channel }: UpgradeFacts): string {
+  const groups = groupBy(afterwards ?? [], (one) =>
+    [one.channel ?? 'none', ...(one.inCohort ? ['in cohort'] : []), one.held ? 'held' : 'not held'].join(', '),
+  );
+  const settings = groups.map(([words, group]) =>
+    groups.length === 1
+      ? words
+      : `${words} (${group.length > 3 ? `${group.length} members` : group.map(({ member }) => member).join(', ')})`,
+  );
+  return `${channel === undefined ? '' : 'switches to '}${settings.join('; ') || (channel ?? '')}`;
+}
+
+/** The details have the full sentences. */
+function lastingBrief(lasting: LastingSays): readonly string[] {
+  if (lasting.code === 'healing-removed') return ['automatic healing is removed'];
+  if (lasting.code === 'nvidia-removed') return ['nvidia.runtime is removed'];
+  if (lasting.code === 'data') return ['the newer LXD’s data changes stay'];
+  if (lasting.code === 'schema') return [`database schema ${lasting.schema}, no downgrade`];
+  if (lasting.code === 'local-schema') return [`local schema ${lasting.schema}, from the first member on`];
+  return lasting.code === 'extensions-removed' ? [`${plural(lasting.names.length, 'API extension')} removed`] : [];
+}
+
+function warningBrief(warning: WarningSays): readonly string[] {
+  if (warning.code === 'kernel-old')
+    return [`kernel below ${warning.wanted} on ${plural(warning.members.length, 'member')}`];
+  if (warning.code === 'hold-ends') return ['the hold has a time limit'];
+  return warning.code === 'microcloud' ? ['MicroCloud upgrade order applies'] : [];
 }
 
 /** `5.21.2 → 5.21.3, revision 32455` */
-function fromTo({ from, version, builds, channel }: UpgradeFacts): string {
+function fromTo({ from, version, builds }: UpgradeFacts): string {
   const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
   const names = old.includes(now) ? `${from.join(', ')} → ${version}` : `${old.join(', ')} → ${now}`;
-  const follows = channel === undefined ? '' : `, from ${channel}`;
-  return `${names}, revision ${builds.map(({ revision }) => revision).join(' and ')}${follows}`;
+  return `${names}, revision ${builds.map(({ revision }) => revision).join(' and ')}`;
 }
 
 /** Names on a card; the step that waits for them names each. */
@@ -113,9 +157,12 @@ function outageWords(steps: readonly PlanStep[]): string {
   const serving = membersOf(steps, 'stop-serving', 'stop-plain');
   const refreshed = membersOf(steps, 'refresh');
   if (serving.length > 0) return `LXD on ${plural(serving.length, 'member')}, about a minute`;
-  if (refreshed.length > 0) return `LXD on ${plural(refreshed.length, 'member')}, mostly under a minute`;
+  const isPatched = membersOf(steps, 'write-patch').length > 0;
+  if (refreshed.length > 0) {
+    return `LXD on ${plural(refreshed.length, 'member')}, ${isPatched ? PATCHED_DOWNTIME : 'mostly under a minute'}`;
+  }
   if (membersOf(steps, 'stop-not-ready').length > 0) return 'none on top; back within a minute';
-  return membersOf(steps, 'write-patch').length > 0 ? 'none on top; back about 15 s later' : 'none';
+  return isPatched ? 'none on top; usually back in 30 s' : 'none';
 }
 
 function instanceWords({ baseline, instancesStopped, starts }: Plan): string {

@@ -3,13 +3,13 @@ import { assertNever } from '../../domain/base/assert-never.ts';
 import { momentWords, describeDuration } from '../spans.ts';
 import type { MemberName } from '../../domain/base/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import { gapOf } from '../../domain/run/gap.ts';
-import type { Run, StepRecord, StepState } from '../../domain/run/run.ts';
+import { measuredDowntime } from '../../domain/run/downtime.ts';
+import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import type { RunSays } from '../../domain/says/run.ts';
 import { stageTitle } from '../plans/stages.ts';
 import { lowered, listAll } from '../grammar.ts';
 import { waitsWords } from './plan.ts';
-import { runNoun, describeSoFar, shortVersion } from './values.ts';
+import { runNoun, describeDowntime, shortVersion } from './values.ts';
 import { stageAt, LEAST_FIRST, leastOf } from '../../domain/run/progress.ts';
 
 /** What is so, before any id. */
@@ -94,8 +94,8 @@ function stageWords(run: Run): string {
 
 /** What people noticed of an upgrade. */
 export function gapWords(run: Run): string | null {
-  const gap = run.strategy === 'upgrade' && run.state === 'succeeded' ? gapOf(run) : null;
-  return gap === null ? null : `LXD answered nobody for ${describeSoFar(gap)} of that.`;
+  const ms = isEnded(run.state) ? measuredDowntime(run) : null;
+  return ms === null ? null : `API downtime: ${describeDowntime(ms)}.`;
 }
 
 /** `m1, m2`; where members differ, or something needs a look, `m1 failed, m2 and m3 done`. */

@@ -89,3 +89,8 @@ export function againCommand({ strategy, cluster }: { readonly strategy: Strateg
 export function standsWords(run: Pick<Run, 'state' | 'plan'>): string {
   return isAppointed(run) ? `approved, starts ${momentWords(run.plan.startsAt ?? 0)}` : RUN_WORDS[run.state];
 }
+
+/** To the nearest second. */
+export function describeDowntime(ms: number): string {
+  return describeSoFar(Math.max(1, Math.round(ms / 1000)) * 1000);
+}

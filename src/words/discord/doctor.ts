@@ -15,6 +15,8 @@ export const DISCORD_DOCTOR = {
   otherServer: (channel: string) => `${channel} is a channel of another server than DISCORD_GUILD_ID.`,
   noTextChannel: (channel: string) =>
     `${channel} is no text channel, and takes no cards: put a text channel's id into channels.discord.`,
+  notMentionable: (roles: string) =>
+    `Mentions of ${roles} notify no one: in "Server Settings", "Roles", turn on "Allow anyone to @mention this role".`,
   allow: (channel: string, permissions: string) =>
     `In ${channel}: "Edit Channel", "Permissions", the bot's role, and allow ${permissions}.`,
   noChannel: (channel: string) =>

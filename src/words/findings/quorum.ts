@@ -133,7 +133,7 @@ function withoutTheLost(survivor: string, lost: readonly string[]): string {
   const remove = lost.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
   return (
     `on ${survivor} stop LXD without touching its instances (sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; ` +
-    `sudo systemctl stop --no-block snap.lxd.daemon; sudo kill -9 $(cat /var/snap/lxd/common/lxd.pid)), run sudo lxd cluster recover-from-quorum-loss, ` +
+    `sudo systemctl stop --no-block snap.lxd.daemon; sudo kill -9 $(cat /var/snap/lxd/common/lxd.pid)), run sudo /snap/bin/lxd cluster recover-from-quorum-loss, ` +
     `start it (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${remove === '' ? '' : `, then ${remove}`}`
   );
 }

@@ -10,6 +10,8 @@ type Kind =
   | 'refresh-failed'
   | 'reboot-due'
   | 'channel-differs'
+  | 'channel-mismatch'
+  | 'store-closed'
   | 'auto-refresh-not-held';
 
 export const SNAP_WORDS: WordsOf<Kind> = {
@@ -86,6 +88,33 @@ export const SNAP_WORDS: WordsOf<Kind> = {
       `A hold does not prevent it, since LXD refreshes a member by itself when another one is ahead.`,
     act: `Before any refresh, on ${listOf(members)}: sudo snap switch lxd --channel=${home} (it changes nothing that runs). Then`,
   }),
+
+  'channel-mismatch': ({ members, says: { channel, release, track } }) => ({
+    title: `${listOf(members)} ${verb(members.length, 'runs', 'run')} LXD ${release} but ${verb(members.length, 'tracks', 'track')} ${channel}`,
+    cause:
+      `The installed LXD is not from the tracked channel, so snapd's next refresh replaces it with a release of another series. ` +
+      `A lower series cannot open the database, and a higher one cannot be rolled back.`,
+    act: `On ${listOf(members)} run sudo snap switch lxd --channel=${track}/stable (it restarts nothing). Then`,
+  }),
+
+  'store-closed': ({ members, says: { opensAt, isOverdue } }) => {
+    const closed = `The snap store is closed on ${listOf(members)}`;
+    const effect = 'While store.access is offline, snapd refreshes no snap on the host, and LXD cannot refresh itself.';
+    const open = `on ${listOf(members)}: sudo snap unset system store.access. Then`;
+    if (opensAt === null) {
+      return {
+        title: closed,
+        cause: `${effect} No Lockstep timer will reopen it: it was closed on purpose, or by an interrupted upgrade of Lockstep 0.1.1.`,
+        act: `If that is not intended, run ${open}`,
+      };
+    }
+    const time = `${new Date(opensAt).toISOString().slice(11, 16)} UTC`;
+    return {
+      title: isOverdue ? `${closed} and should have reopened at ${time}` : `${closed} until ${time}`,
+      cause: `${effect} An upgrade closed it, and lockstep-store.timer ${isOverdue ? 'has failed to reopen it' : 'reopens it, also after a reboot'}.`,
+      act: isOverdue ? `Run ${open}` : `Finish or roll back the upgrade before ${time}. Then`,
+    };
+  },
 
   'auto-refresh-not-held': ({ members, says }) => {
     const who = listOf(members);

@@ -74,14 +74,14 @@ export const VERSION_WORDS: WordsOf<Kind> = {
             `${who} ${verb(count, 'is', 'are')} ahead with ${ahead} and ${verb(count, 'waits', 'wait')} for ${others}` +
             (self === 0
               ? ''
-              : `; ${listOf(refreshing)} will refresh ${verb(self, 'itself', 'themselves')} within ${SELF_REFRESH_S} s`),
+              : `; ${listOf(refreshing)} may refresh ${verb(self, 'itself', 'themselves')} within ${SELF_REFRESH_S} s`),
           cause: sentences(
             `${who} ${verb(count, 'was', 'were')} upgraded and can't serve before every member counts the same API extensions.`,
             `${verb(count, 'Its', 'Their')} API hangs meanwhile, although the cluster may show ${verb(count, 'it', 'them')} as online; running instances go on.`,
             `${others}: on the next restart with the lower LXD ${verb(behind.length, 'it finds', 'each finds')} the higher row and can't come up either.`,
             self === 0
               ? null
-              : `LXD acts by itself here: ${listOf(refreshing)} ${verb(self, 'goes', 'go')} to the head of ${channelsWords(channels)}, whatever is held. ` +
+              : `If the head of ${channelsWords(channels)} is not the installed revision, LXD refreshes ${listOf(refreshing)} to it, even with a hold. ` +
                   `If that is not ${ahead}, nobody serves after that.`,
             `Finishing the upgrade on the others resolves this without a change to the database.`,
           ),

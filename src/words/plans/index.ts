@@ -73,6 +73,12 @@ function lastingWords({ givenUp }: Plan, lasting: LastingSays): string {
       return `Data changes that the higher LXD made at its upgrade stay: going down to ${buildName(lasting.to)} does not undo them.`;
     case 'schema':
       return `The database goes to schema ${lasting.schema}, and no lower LXD can use it afterwards.`;
+    case 'healing-removed':
+      return 'The new LXD has no automatic healing: instances of an offline member no longer fail over. cluster.healing_threshold is turned off before the upgrade and is not restored.';
+    case 'nvidia-removed':
+      return `The new LXD does not support nvidia.runtime, which ${lasting.uses === null ? 'may be set on instances or profiles' : `is set on ${lasting.uses} of the instances and profiles`}.`;
+    case 'extensions-removed':
+      return `The new LXD lacks these API extensions: ${listAll(lasting.names)}.`;
     case 'local-schema':
       return `Each member's own database goes to schema ${lasting.schema} at its first start: from then on that member can't go back to the LXD of before.`;
     default:

@@ -52,7 +52,9 @@ export function callTitle(strategy: Strategy, call: StepCall): string {
     case 'install-staged':
       return 'Install the new LXD';
     case 'check-upgraded':
-      return 'Check the first member and its instances';
+      return 'Check the upgraded LXD and its instances';
+    case 'check-resources':
+      return 'Check storage pools and networks';
     case 'tidy-upgrade':
       return 'After the verification: open the store and tidy up';
     case 'start':

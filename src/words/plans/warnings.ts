@@ -28,7 +28,7 @@ export function warningWords({ cluster, starts }: Plan, warning: WarningSays): s
     case 'still-mixed':
       return `The members still run different LXD afterwards, and one that is lower by its row refreshes itself within a minute. Align them at once: /lxd recover ${cluster} --strategy align-revision`;
     case 'store-closed':
-      return 'The snap store is closed to all snaps of these hosts while it runs, so that LXD does not refresh itself; a timer on each opens it again after half an hour in any case.';
+      return 'The snap store is closed to all snaps of these hosts while it runs, so that LXD does not refresh itself; a timer on each opens it again after 30 min at the latest, also after a reboot.';
     case 'stay-stopped':
       return `LXD on ${listAll(warning.members)} is stopped and stays so.`;
     case 'maybe-alive':
@@ -44,7 +44,13 @@ export function warningWords({ cluster, starts }: Plan, warning: WarningSays): s
     case 'may-refresh':
       return `LXD may refresh a lower member by itself meanwhile, to the head of ${warning.channel ?? 'its channel'}: make sure that this is ${warning.version ?? 'the wanted build'}, else the run pauses and says so.`;
     case 'hold-stays':
-      return `The hold on refreshes that is set on ${listAll(warning.members)} stays, or snapd would go up again: sudo snap refresh --unhold lxd ends it.`;
+      return `The hold on refreshes that is set on ${listAll(warning.members)} stays, or snapd's next refresh would replace this LXD with the head of the channel: sudo snap refresh --unhold lxd ends it.`;
+    case 'hold-ends':
+      return `The hold on ${listAll(warning.members)} ends at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the head of the channel, unless you run: sudo snap refresh --hold lxd`;
+    case 'kernel-old':
+      return `The new LXD supports kernel ${warning.wanted} and later. The kernel on ${listAll(warning.members)} is older.`;
+    case 'microcloud':
+      return `Installed beside LXD: ${listAll(warning.snaps)}. MicroCloud's recommended order is MicroCeph, MicroOVN, LXD, MicroCloud. None of them can be refreshed while the store is closed.`;
     default:
       return laterWords(warning);
   }

@@ -272,6 +272,17 @@ const WORDS: WordsFor<SentenceCode> = {
   'healing-left-off': ({ thresholdS }) =>
     `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${healingByHand(thresholdS)} (a resumed run does so itself after its verification).`,
   'upgrade-split': splitWords,
+  'settings-left': ({ cohort, branch }) =>
+    [
+      ...(cohort.length === 0
+        ? []
+        : [
+            `Lockstep restores the cohort on ${listOf(cohort)} once LXD is up there; by hand: sudo snap switch lxd --cohort=+`,
+          ]),
+      ...(branch.length === 0
+        ? []
+        : [`The channel's branch could not be read on ${listOf(branch)}, so only its track and risk were restored.`]),
+    ].join(' '),
   'store-closed': ({ members }) =>
     `The snap store stays closed on ${members.join(', ')} for 30 min, so that LXD does not refresh itself there.`,
   'upgrade-left': ({ members }) =>
@@ -297,12 +308,12 @@ const WORDS: WordsFor<SentenceCode> = {
   text: ({ text }) => text,
 };
 
-function splitWords({ cluster, have, lack, revision, hasEnded }: RunFacts['upgrade-split']): Phrase {
+function splitWords({ cluster, have, lack, revision, to, hasEnded }: RunFacts['upgrade-split']): Phrase {
   const split = `The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}.`;
   const back = lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
   const limit = 'Decide within half an hour: then LXD may refresh itself.';
   return hasEnded === true
-    ? phrase`${split} Within 30 min, finish with ${lxd(`upgrade ${cluster}`)} or roll back with ${back}, or LXD may refresh itself.`
+    ? phrase`${split} Within 30 min, finish with ${lxd(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`)} or roll back with ${back}, or LXD may refresh itself.`
     : phrase`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
 }
 

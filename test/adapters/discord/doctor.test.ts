@@ -134,6 +134,25 @@ describe('the doctor of Discord', () => {
     expect(check).toMatchObject({ state: 'fail', next: expect.stringMatching(next) as string });
   });
 
+  test.each([
+    ['is mentionable', true, ALL, 'ok'],
+    ['is not mentionable', false, ALL, 'warn'],
+    ['is not mentionable, but the bot may mention every role', false, ALL | PermissionFlagsBits.MentionEveryone, 'ok'],
+  ])('a role that cards mention %s', async (_, mentionable, permissions, state) => {
+    const roles = [
+      { id: '77', name: 'bot', mentionable: false, permissions: permissions.toString() },
+      { id: '55', name: 'on-call', mentionable, permissions: '0' },
+    ];
+    const checks = checkDiscord({
+      api: createFakeApi({ ...healthy(), roles: [roles] }).api,
+      guildId: '900',
+      channels: [{ cluster: 'prod', channel: '42', mentioned: ['discord:role:55'] }],
+      commands,
+    });
+    const next = state === 'ok' ? null : expect.stringContaining('Mentions of on-call notify no one');
+    expect(await find(checks, 'discord-channel')).toMatchObject({ state, next });
+  });
+
   const stored = () => commands.map((command, at) => ({ ...command, id: String(at) }));
 
   test('commands that stand for one server and for every server are seen twice, and it says what to type', async () => {

@@ -135,7 +135,7 @@ describe('upgrade-waiting', () => {
       );
       return `${title} ${cause}`;
     };
-    expect(told('502')).toMatch(/m2 and m3 will refresh themselves within 40 s.*LXD acts by itself here/);
+    expect(told('502')).toMatch(/m2 and m3 may refresh themselves within 40 s.*is not the installed revision/);
     expect(told('x2')).not.toMatch(/refresh themselves|acts by itself/);
   });
 

@@ -26,14 +26,14 @@ function outline(observation: ClusterObservation, to?: string): readonly string[
 const unheld = aSnap({ version: '5.21.3-75def3c', revision: '32455', tracking: '5.21/stable', held: false });
 
 describe('planned-downgrade', () => {
-  test('takes all members down side by side, then patches one, since nobody could start', () => {
+  test('takes all members down side by side, then patches each, since nobody could start', () => {
     expect(outline(upgraded())).toEqual([
       '1-back-up: m1 m2 m3',
       '2-ask-snapd: m1 m2 m3',
       '3-refresh: m1 m2 m3',
       '4-check-refreshed: m1 m2 m3',
-      '5-write-patch: m1',
-      '6-await-patch-consumed: m1',
+      '5-write-patch: m1 m2 m3',
+      '6-await-patch-consumed: m1 m2 m3',
       '7-await-ready: m1 m2 m3',
       '8-remove-patch: m1 m2 m3',
     ]);
@@ -80,7 +80,7 @@ describe('planned-downgrade', () => {
       '2-ask-snapd: m3',
       '3-refresh: m3',
       '4-check-refreshed: m1 m2 m3',
-      '5-write-patch: m1',
+      '5-write-patch: m1 m2 m3',
     ]);
   });
 

@@ -20,15 +20,15 @@ function running(count: number) {
 }
 
 describe('patch-in-place', () => {
-  test('is what every member crash-looping behind gets: one file, nothing stopped', () => {
+  test('is what every member crash-looping behind gets: a file each, nothing stopped', () => {
     const planned = plan(downgradedAll());
     const made = requirePlan(planned);
     expect(made.strategy).toBe('patch-in-place');
     expect(planned.kind === 'plan' && planned.recommended).toBe(true);
     expect(outline(made)).toEqual([
       '1-back-up: m1 m2 m3',
-      '2-write-patch: m1',
-      '3-await-patch-consumed: m1',
+      '2-write-patch: m1 m2 m3',
+      '3-await-patch-consumed: m1 m2 m3',
       '4-await-ready: m1 m2 m3',
       '5-remove-patch: m1 m2 m3',
     ]);
@@ -51,7 +51,7 @@ describe('patch-in-place', () => {
     expect(made.stages[1]!.steps[0]!.call).toMatchObject({ patch: { rowIds: [1, 2, 3] } });
   });
 
-  test('writes on a voter', () => {
+  test('writes on non-voters too', () => {
     const raft = ['stand-by', 'voter', 'voter'] as const;
     const nodes = raft.map((role, index) => ({ id: index + 1, address: `10.0.0.${index + 1}:8443`, name: null, role }));
     const made = requirePlan(
@@ -63,7 +63,7 @@ describe('patch-in-place', () => {
         }),
       ),
     );
-    expect(made.stages[1]!.steps.map(({ member }) => member)).toEqual(['m2']);
+    expect(made.stages[1]!.steps.map(({ member }) => member)).toEqual(['m1', 'm2', 'm3']);
   });
 
   test('says what a tired reader needs: outage, instances, way back', () => {

@@ -37,6 +37,10 @@ describe('an approval holds', () => {
     expect(after(downgradedAll(), downgradedAll({ [name]: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
   });
 
+  test('when a member that gets the file looks as if it waited', () => {
+    expect(after(downgradedAll(), downgradedAll({ m1: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
+  });
+
   test('when the member that gets the file is not the first choice any more', () => {
     const approved = downgradedAll({ m1: { daemon: 'waiting' } });
     expect(requirePlan(plan(approved)).stages[1]?.steps[0]?.member).toBe('m2');
@@ -60,12 +64,6 @@ describe('it does not, and one sentence says why', () => {
       after(downgradedAll(), putBackWhileServing()),
       /^The row of m1 in the database was 402 API extensions/,
       false,
-    ],
-    [
-      'the member that gets the file looks as if it waited: another look may tell',
-      after(downgradedAll(), downgradedAll({ m1: { daemon: 'waiting' } })),
-      /^It would do this, too: Write the guarded patch \(m2\)\.$/,
-      true,
     ],
     [
       'what could be in the way could not be read',

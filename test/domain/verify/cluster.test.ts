@@ -141,7 +141,7 @@ describe('the healing threshold', () => {
   });
   const reading = (m1: number | null, m2: number | null, m3: number | null) =>
     endOf({ m1: { facts: set(m1) }, m2: { facts: set(m2) }, m3: { facts: set(m3) } });
-  const made = (): Plan => ({ ...requirePlan(plan(downgradedAll())), healingS: 300 });
+  const made = (): Plan => requirePlan(plan(downgradedAll({ m1: { facts: set(300) } })));
   const after = (end: ClusterObservation) => missing({ plan: made(), end, settingsAreBack: true });
 
   test('is as before when every member that reads it reads that', () => {

@@ -58,6 +58,7 @@ describe('what is worth an incident', () => {
     const remarks = kindsThat((kind) => look([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
     expect(remarks).toEqual([
       'auto-refresh-not-held',
+      'channel-mismatch',
       'clock-skew',
       'disk-low',
       'healing-on',
@@ -72,6 +73,7 @@ describe('what is worth an incident', () => {
       'refresh-failed',
       'refresh-in-progress',
       'same-count-different-version',
+      'store-closed',
     ]);
     expect(kindsThat(isSideRemark)).toEqual(remarks);
   });

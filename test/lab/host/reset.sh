@@ -36,7 +36,7 @@ restore_member() {
   ip link set "$(port_of "$1")" up
   in_hardware "$1" sh -c 'rm -rf /var/snap/filler /var/snap/lxd/common && cp -a /lab/saved/common /var/snap/lxd/common'
   in_hardware "$1" rm -f /var/snap/lxd/common/lxd/unix.socket /var/snap/lxd/common/lxd-user/unix.socket
-  rm -rf "$dir/state" "$dir/root/etc/sudoers.d" "$dir/root/snap/lxd/current" "$dir"/root/var/lib/{lockstep,snapd}
+  rm -rf "$dir/state" "$dir"/root/etc/{sudoers.d,systemd} "$dir/root/snap/lxd/current" "$dir"/root/var/lib/{lockstep,snapd}
   find "$dir/root/snap/lxd" -mindepth 1 -maxdepth 1 ! -name 502 -exec rm -rf {} +
   cp -a "$dir/saved/state" "$dir/state"
   cp -a "$dir/saved/sudoers.d" "$dir/root/etc/sudoers.d"

@@ -20,7 +20,7 @@ make_root() {
     [ ! -x "/usr/bin/$tool" ] || ln -sf "/opt/host/usr/bin/$tool" "$root/usr/bin/$tool"
   done
   ln -s /opt/host/usr/sbin/sshd "$root/usr/sbin/sshd"
-  for tool in snap systemctl systemd-run unsquashfs journalctl labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
+  for tool in snap systemctl unsquashfs journalctl labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
   make_etc "$root/etc" "$2"
   make_snap "$1"
 }

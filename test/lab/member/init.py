@@ -70,7 +70,7 @@ class Init:
         self.units = Units(self)
         self.snapd = Snapd(self)
         self.tools = {"systemctl": self.units.command, "snap": self.snapd.command, "journalctl": self.journal.command,
-                      "labctl": Labctl(self).command, "systemd-run": self.timers.command, "unsquashfs": Unsquashfs().command}
+                      "labctl": Labctl(self).command, "unsquashfs": Unsquashfs().command}
 
     def start_sshd(self):
         log = os.open("/lab/state/sshd.log", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
@@ -100,6 +100,7 @@ class Init:
         self.start_sshd()
         self.units.boot()
         self.snapd.boot()
+        self.timers.boot()
         async with server:
             await server.serve_forever()
 

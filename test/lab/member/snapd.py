@@ -94,7 +94,7 @@ class Snapd:
             return fail("error: no matching snaps installed")
         rows = [("Name", "Version", "Rev", "Tracking", "Publisher", "Notes")]
         for revision in self.installed() if "--all" in flags else [self.revision]:
-            rows.append(("lxd", self.version(revision), revision, read("/lab/state/tracking"), "canonical✓", self.notes(revision)))
+            rows.append(("lxd", self.version(revision), revision, shortened(read("/lab/state/tracking")), "canonical✓", self.notes(revision)))
         return Answer(out=table(rows))
 
     def services(self, _names, _flags):
@@ -115,7 +115,10 @@ class Snapd:
         lines = ["name:      lxd", "summary:   LXD - container and VM manager", "publisher: Canonical✓", "license:   AGPL-3.0", "snap-id:   J60k4JY0HppjwOjW8dZdYc8obXKxujRu",
                  f"tracking:  {read('/lab/state/tracking')}", "channels:", f"  5.0/stable: {self.version(head)} 2026-11-20 ({head}) 116MB -",
                  f"installed:   {self.version(self.revision)}            ({self.revision}) 116MB {self.notes(self.revision)}"]
-        return Answer(out="\n".join(lines) + "\n")
+        cohort = [f"cohort:    {read('/lab/state/cohort')}"] if read("/lab/state/cohort") else []
+        if self.settings.store_is_closed():
+            lines = [line for line in lines if not line.startswith(("channels:", "  "))]
+        return Answer(out="\n".join(lines + cohort) + "\n")
 
     def list_refresh(self, names):
         """What the store has for the member; a hold keeps nothing out of it."""
@@ -311,6 +314,12 @@ class Snapd:
             snapfiles.forget(revision)
 
 
+def shortened(channel):
+    """`snap list` does not show a branch."""
+    parts = channel.split("/")
+    return channel if len(parts) < 3 else f"{parts[0]}/{parts[1]}/…"
+
+
 def options_of(flags):
     return dict((flag[2:].split("=", 1) + [""])[:2] for flag in flags if flag.startswith("--"))
 
@@ -333,6 +342,8 @@ def install(revision):
         os.makedirs(f"{target}/bin")
         os.link(f"{STORE}/{revision}/lxd", f"{target}/bin/lxd")
         os.symlink("/lab/commands", f"{target}/commands")
+        os.makedirs(f"{target}/meta")
+        write(f"{target}/meta/snap.yaml", snapfiles.meta_of(revision))
         if os.path.isdir(f"{STORE}/{revision}/lib"):
             os.symlink(f"{STORE}/{revision}/lib", f"{target}/lib")
     snapfiles.keep(revision)

@@ -130,6 +130,10 @@ async def install(snapd, names, options):
     return await snapd.replace("install-snap", f'Install "lxd" snap from file "{path}"', revision, options, "installed", cohort="")
 
 
+def meta_of(revision):
+    return f"name: lxd\nversion: {read(f'{STORE}/{revision}/version')}\nbase: core22\nassumes:\n- snapd2.39\nconfinement: strict"
+
+
 class Unsquashfs:
     """What is named is unpacked; what is not in the file is passed over without a word."""
 
@@ -146,6 +150,8 @@ class Unsquashfs:
         revision = revision_in(path)
         if revision is None:
             return fail(f"FATAL ERROR: Can't find a valid SQUASHFS superblock on {path}" if os.path.exists(path) else f"Could not open {path}, because No such file or directory")
+        if "-l" in flags:
+            return Answer(out="".join(f"{target}/{name}\n" for name in ("bin/lxd", "meta/snap.yaml", "zfs-2.1/bin", "zfs-2.2/bin")))
         os.makedirs(target, exist_ok=True)
         contents = {"bin/lxd": f"{STORE}/{revision}/lxd", "meta/snap.yaml": None}
         names = [name for name in contents if not wanted or name in wanted]
@@ -157,5 +163,5 @@ class Unsquashfs:
             if contents[name] is not None:
                 shutil.copyfile(contents[name], place)
             else:
-                write(place, f"name: lxd\nversion: {read(f'{STORE}/{revision}/version')}\nbase: core22\nassumes:\n- snapd2.39\nconfinement: strict")
+                write(place, meta_of(revision))
         return Answer(out="" if flags & {"-q", "-quiet"} else f"\ncreated {len(names)} files\n")

@@ -1,10 +1,14 @@
-"""`systemd-run --on-active=…` on a lab member: a command that systemd runs later, whatever has become of who asked for it."""
+"""Timer units in /etc/systemd/system on a lab member. One that is enabled starts at boot, and runs at once if its time has passed."""
 import asyncio
+import calendar
+import os
 import re
+import time
 
-from answer import Answer, background, fail
+from answer import Answer, background, fail, read
 
-SECONDS = {"": 1, "s": 1, "sec": 1, "m": 60, "min": 60, "h": 3600}
+UNITS = "/etc/systemd/system"
+WANTS = f"{UNITS}/timers.target.wants"
 
 
 class Timers:
@@ -12,31 +16,37 @@ class Timers:
         self.processes = processes
         self.running = {}
 
-    async def command(self, argv, root):
-        count = next((index for index, word in enumerate(argv) if not word.startswith("-")), len(argv))
-        options = dict((word.split("=", 1) + [""])[:2] for word in argv[:count])
-        name = re.sub(r"\.(timer|service)$", "", options.get("--unit", ""))
-        span = re.fullmatch(r"(\d+) ?([a-z]*)", options.get("--on-active", ""))
-        if not name or count == len(argv):
-            return fail("systemd-run: the lab plays it with --unit=NAME, --on-active=TIME and a command alone", 64)
-        if span is None or span[2] not in SECONDS:
-            return fail(f"Failed to parse timer value: {options.get('--on-active', '')}")
-        if not root:
-            return fail("Failed to start transient timer unit: Interactive authentication required.")
-        unit = f"{name}.timer"
-        if unit in self.running:
-            return fail(f"Failed to start transient timer unit: Unit {unit} was already loaded or has a fragment file.")
-        self.running[unit] = background(self.run_later(unit, int(span[1]) * SECONDS[span[2]], argv[count:]))
-        return Answer(err="" if "--quiet" in options else f"Running timer as unit: {unit}\nWill run service as unit: {name}.service\n")
+    def boot(self):
+        for unit in os.listdir(WANTS) if os.path.isdir(WANTS) else ():
+            self.start(unit)
 
-    async def run_later(self, unit, seconds, argv):
-        await asyncio.sleep(seconds)
+    def knows(self, unit):
+        return unit.endswith(".timer") and (unit in self.running or os.path.exists(f"{UNITS}/{unit}"))
+
+    def change(self, verb, unit):
+        link = f"{WANTS}/{unit}"
+        if verb == "start":
+            return self.start(unit)
+        if verb == "stop" and unit in self.running:
+            self.running.pop(unit).cancel()
+        if verb == "enable" and not os.path.islink(link):
+            os.makedirs(WANTS, exist_ok=True)
+            os.symlink(f"{UNITS}/{unit}", link)
+        if verb == "disable" and os.path.islink(link):
+            os.remove(link)
+        return Answer()
+
+    def start(self, unit):
+        due = re.search(r"^OnCalendar=(.+) UTC$", read(f"{UNITS}/{unit}"), re.MULTILINE)
+        command = re.search(r'^ExecStart=/bin/sh -c "(.*)"$', read(f"{UNITS}/{unit.removesuffix('timer')}service"), re.MULTILINE)
+        if due is None or command is None:
+            return fail(f"Failed to start {unit}: Unit {unit} has a bad unit file setting.")
+        if unit not in self.running:
+            at = calendar.timegm(time.strptime(due[1], "%Y-%m-%d %H:%M:%S"))
+            self.running[unit] = background(self.run_at(unit, at, command[1]))
+        return Answer()
+
+    async def run_at(self, unit, at, command):
+        await asyncio.sleep(max(0, at - time.time()))
         del self.running[unit]
-        await self.processes.ended(self.processes.start("/usr/bin/env", ["/usr/bin/env", *argv]))
-
-    def stop(self, unit):
-        """Whether there was one."""
-        task = self.running.pop(unit, None)
-        if task is not None:
-            task.cancel()
-        return task is not None
+        await self.processes.ended(self.processes.start("/bin/sh", ["/bin/sh", "-c", command]))

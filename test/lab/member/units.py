@@ -54,6 +54,8 @@ class Units:
             return self.is_state(verb, names, options)
         if verb == "show":
             return self.show(names, options)
+        if verb == "daemon-reload" and root:
+            return Answer()
         if verb not in ("start", "stop", "restart", "reload", "reset-failed", "kill", "enable", "disable"):
             return fail(f"Unknown command verb {verb}.")
         if not root:
@@ -67,7 +69,7 @@ class Units:
             if verb == "is-enabled" and unit is None:
                 return fail(f"Failed to get unit file state for {name}: No such file or directory")
             if name in self.init.timers.running:
-                word = "active" if verb == "is-active" else "transient"
+                word = "active" if verb == "is-active" else "enabled"
                 good, words = good or verb == "is-active", [*words, word]
                 continue
             word = "inactive" if unit is None else unit.unit_file_state() if verb == "is-enabled" else unit.active
@@ -88,8 +90,8 @@ class Units:
         return Answer(out="\n".join(blocks))
 
     async def change(self, verb, names, options):
-        if verb == "stop":
-            names = [name for name in names if not (name.endswith(".timer") and self.init.timers.stop(name))]
+        if len(names) == 1 and self.init.timers.knows(names[0]):
+            return self.init.timers.change(verb, names[0])
         units = [(name, self.find(name)) for name in names]
         for name, unit in units:
             if unit is None:

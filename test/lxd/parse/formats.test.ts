@@ -4,7 +4,7 @@ import { parseDatabases } from '../../../src/lxd/parse/database.ts';
 import { mergeLogs, parseLog } from '../../../src/lxd/parse/log.ts';
 import { nodesOf } from '../../../src/lxd/parse/nodes.ts';
 import type { Parts } from '../../../src/lxd/parse/part.ts';
-import { parseSnapChanges, parseSnapList, withHolds } from '../../../src/lxd/parse/snap.ts';
+import { parseSnapChanges, parseSnapList, parseStoreClosed, withHolds } from '../../../src/lxd/parse/snap.ts';
 import { parseCsv, parseSqlBoxes, parseSqlJson } from '../../../src/lxd/parse/tables.ts';
 import { parseTime } from '../../../src/lxd/parse/times.ts';
 import { parseUnit } from '../../../src/lxd/parse/unit.ts';
@@ -19,6 +19,19 @@ function parts(content: Readonly<Record<string, string | Uint8Array>>, code = 0)
 }
 
 const HEADER = 'Name  Version         Rev    Tracking     Publisher   Notes\n';
+
+describe('store.access', () => {
+  const timer = '[Timer]\nOnCalendar=2026-11-23 05:10:00 UTC\nPersistent=true\n';
+
+  test.each([
+    [{ store: 'offline\n', 'store-timer': timer }, { opensAt: Date.parse('2026-11-23T05:10:00Z') }],
+    [{ store: 'offline\n' }, { opensAt: null }],
+    [{ store: '\n', 'store-timer': timer }, null],
+    [{}, null],
+  ])('%j', (content, expected) => {
+    expect(parseStoreClosed(parts(content))).toEqual(expected);
+  });
+});
 
 describe('snap list', () => {
   test.each([

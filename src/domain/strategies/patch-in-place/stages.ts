@@ -1,4 +1,7 @@
-/** One file on one member that crash-loops. */
+/**
+ * The patch goes on every crash-looping member. LXD deletes the file before it commits, and members without one exit on the version
+ * check in the same second, so a single file is often lost together with the quorum. After the first commit the other copies match no row.
+ */
 import {
   awaitConsumed,
   awaitReady,
@@ -11,28 +14,23 @@ import {
 } from '../shared/drafts.ts';
 import { withHealing } from '../shared/healing.ts';
 import { requirePatch } from '../shared/patch.ts';
-import { approvedOrFirst, inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
+import { approvedMembers, inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
 
 export function stages(view: PlannerView): readonly StageDraft[] {
   const run = runOf(view);
   const patch = requirePatch(view, 300);
-  const chosen = chooseLooper(view);
+  const patched = patchedMembers(view);
   return withHealing(view, [
     backUp(view, run, false),
-    writePatch([chosen], run, patch),
-    awaitConsumed([chosen]),
+    writePatch(patched, run, patch),
+    awaitConsumed(patched),
     awaitReady(view.reached, READY_S),
     removePatch(view, run),
   ]);
 }
 
-/** A crash-looping voter, since voters are up when there is a leader at all; else the first that crash-loops. */
-export function chooseLooper(view: PlannerView): ReachedMember {
-  const loopers = inPhase(view, 'crash-looping');
-  const voters = loopers.filter(({ facts }) =>
-    facts.raft?.some(({ address, role }) => role === 'voter' && address === facts.clusterAddress),
-  );
-  const chosen = approvedOrFirst(view, 'write-patch', voters.length > 0 ? voters : loopers);
-  if (chosen === null) throw new Error('patch-in-place was planned without a crash-looping member');
-  return chosen;
+/** A crash-looping member can look like a waiting one in a single probe, so the approved members stay while one of them still loops. */
+export function patchedMembers(view: PlannerView): readonly ReachedMember[] {
+  const [approved = []] = approvedMembers(view, 'write-patch');
+  return approved.some(({ phase }) => phase === 'crash-looping') ? approved : inPhase(view, 'crash-looping');
 }

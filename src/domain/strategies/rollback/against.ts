@@ -5,12 +5,12 @@ import { guardMove } from '../shared/guard-move.ts';
 import { guardCounts, guardLatent } from '../shared/guard-versions.ts';
 import { notNow, when, withoutRepeats, type Reason } from '../shared/reasons.ts';
 import type { PlannerView } from '../shared/view.ts';
-import { unconsumed, undoMoveOf } from './undo.ts';
+import { hasOnlyOwnFiles, isOnlyFiles, undoMoveOf } from './undo.ts';
 
 export function against(view: PlannerView): readonly Reason[] {
   if ((view.input.undo ?? null) === null) return [notNow({ of: 'no-run-named' })];
   const givenUp = view.input.undo?.givenUp;
-  if (unconsumed(view).length > 0) return guardMembers(view).filter((reason) => !isAbout(view, reason, givenUp));
+  if (isOnlyFiles(view)) return guardMembers(view).filter((reason) => !isAbout(view, reason, givenUp));
   if (givenUp !== undefined) {
     return [{ code: 'rollback-not-possible', says: { of: 'given-up', member: givenUp.member } }];
   }
@@ -23,7 +23,7 @@ export function against(view: PlannerView): readonly Reason[] {
     ...guardLatent(view),
     ...guardCounts(view),
     ...when(move.rowsNeed !== 'none', 'rollback-not-possible', { of: 'rows-above-undo' }),
-    ...guardMove(view, move),
+    ...guardMove(view, move).filter(({ code }) => code !== 'patch-left-over' || !hasOnlyOwnFiles(view)),
   ]);
 }
 

@@ -2,10 +2,10 @@
 import type { PlanEffects } from '../../plan/effects.ts';
 import { moveEffects } from '../shared/move-effects.ts';
 import type { PlannerView } from '../shared/view.ts';
-import { requireUndoMove, unconsumed } from './undo.ts';
+import { isOnlyFiles, requireUndoMove } from './undo.ts';
 
 export function effects(view: PlannerView): PlanEffects {
-  return unconsumed(view).length > 0 ? removeEffects() : moveEffects(view, requireUndoMove(view));
+  return isOnlyFiles(view) ? removeEffects() : moveEffects(view, requireUndoMove(view));
 }
 
 function removeEffects(): PlanEffects {

@@ -2,8 +2,8 @@
 import { atSchema, type PlannedTargets } from '../shared/targets.ts';
 import { movedTargets } from '../shared/move.ts';
 import type { PlannerView } from '../shared/view.ts';
-import { requireUndoMove, unconsumed } from './undo.ts';
+import { isOnlyFiles, requireUndoMove } from './undo.ts';
 
 export function targets(view: PlannerView): PlannedTargets {
-  return unconsumed(view).length > 0 ? atSchema(view, []) : movedTargets(view, requireUndoMove(view));
+  return isOnlyFiles(view) ? atSchema(view, []) : movedTargets(view, requireUndoMove(view));
 }

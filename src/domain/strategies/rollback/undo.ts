@@ -13,6 +13,22 @@ export function unconsumed(view: PlannerView): readonly ReachedMember[] {
   return view.reached.filter(({ facts }) => (facts.leftovers?.patchGlobal ?? '').split('\n')[0] === mark);
 }
 
+/** True if removing the files undoes the run. Once one member has applied its copy, the others' copies go and all members move too. */
+export function isOnlyFiles(view: PlannerView): boolean {
+  const { count = null, givenUp } = view.input.undo ?? {};
+  const isApplied = count !== null && view.rows?.rows.every(({ apiExtensions }) => apiExtensions !== count) === true;
+  return unconsumed(view).length > 0 && (givenUp !== undefined || !isApplied);
+}
+
+/** Whether every leftover patch file is that run's own, which the rollback removes first. */
+export function hasOnlyOwnFiles(view: PlannerView): boolean {
+  const own = unconsumed(view);
+  return view.reached.every((member) => {
+    const { leftovers } = member.facts;
+    return leftovers?.patchLocal === false && (leftovers.patchGlobal === null || own.includes(member));
+  });
+}
+
 export function undoMoveOf(view: PlannerView): MoveAnswer {
   const count = view.input.undo?.count ?? null;
   if (count === null) return { kind: 'unknown', reason: { of: 'no-patch-written' } };

@@ -2,11 +2,11 @@
  * Guards about the state of the members: nothing of an earlier attempt lies about, nobody else is changing LXD, the crash loop
  * has the one cause that a patch cures, the database can get a quorum, and there is room for a backup.
  */
-import { newestFatal } from '../../diagnose/log.ts';
+import { isSkewFailure, newestFatal } from '../../diagnose/log.ts';
 import type { SnapChange } from '../../facts/observation.ts';
 import { guardHealing } from './healing.ts';
 import { whereTrue, when, type Reason } from './reasons.ts';
-import { inPhase, type PlannerView, type ReachedMember } from './view.ts';
+import { inPhase, type PlannerView } from './view.ts';
 
 /** Members' clocks may differ by this, in ms: the statement's deadline and LXD's heartbeats rest on them. */
 const MAX_CLOCK_SPREAD_MS = 5_000;
@@ -80,14 +80,10 @@ export function guardLeftovers(view: PlannerView): readonly Reason[] {
 function guardCrashCause(view: PlannerView): readonly Reason[] {
   return whereTrue(
     inPhase(view, 'crash-looping'),
-    (member) => !isBehind(member),
+    ({ facts }) => !isSkewFailure(newestFatal(facts)),
     'crash-loop-other-cause',
     (members) => ({ of: 'not-behind', members }),
   );
-}
-
-function isBehind({ facts }: ReachedMember): boolean {
-  return newestFatal(facts)?.pattern === 'behind_fatal';
 }
 
 /** A refresh that hangs because LXD doesn't come up is the symptom, not an obstacle. */

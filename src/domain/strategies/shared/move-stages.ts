@@ -2,7 +2,6 @@
 import type { RunId } from '../../base/ids.ts';
 import {
   awaitConsumed,
-  awaitReady,
   backUp,
   liveSql,
   READY_AFTER_START_S,
@@ -15,7 +14,8 @@ import {
 } from './drafts.ts';
 import { healingInFile, withHealing } from './healing.ts';
 import { heldByChange, movedRows, stayingWriter, type Move } from './move.ts';
-import { approvedOrFirst, type PlannerView, type ReachedMember } from './view.ts';
+import type { PlannerView, ReachedMember } from './view.ts';
+import type { StepCall } from '../../plan/step.ts';
 
 /** Waits in s. A command like `lxc list` is over in a moment; somebody's shell in an instance is not. */
 const ASK_SNAPD_S = 60;
@@ -48,31 +48,33 @@ export function moveStages(view: PlannerView, move: Move, { hold = false } = {})
   ]);
 }
 
-/** What the rows need once all have the build, until every member is ready. */
+/** What the rows need once all have the build, until every member is ready. A timed wait begins right after the patch is written. */
 export function rowStages(
   view: PlannerView,
   move: Move,
   run: RunId,
-  readyS = move.rowsNeed === 'patch' ? READY_S : READY_AFTER_START_S,
+  wait: Extract<StepCall, { readonly kind: 'await-ready' }> = {
+    kind: 'await-ready',
+    waitS: move.rowsNeed === 'patch' ? READY_S : READY_AFTER_START_S,
+  },
 ): readonly StageDraft[] {
-  const ready = awaitReady(view.reached, readyS);
+  const ready: StageDraft = { members: view.reached, callFor: () => wait };
   const writer = stayingWriter(view, move.moving);
   if (move.rowsNeed === 'sql' && writer !== null) {
     return [liveSql(writer, run, [movedRows(move, SQL_LIFE_S)]), ready];
   }
   if (move.rowsNeed !== 'patch') return [ready];
-  const patched = approvedOrFirst(view, 'write-patch', view.reached.filter(isVoter));
-  const patching = patched === null ? [] : [patched];
+  // Every member crash-loops at this point, so each gets the patch.
   return [
     {
       members: view.reached,
       callFor: (member) => ({ kind: 'check-refreshed', revision: revisionFor(move, member) }),
     },
-    writePatch(patching, run, {
+    writePatch(view.reached, run, {
       ...movedRows(move, PATCH_LIFE_S),
       ...healingInFile(view),
     }),
-    awaitConsumed(patching),
+    awaitConsumed(wait.timed === true ? [] : view.reached),
     ready,
     removePatch(view, run),
   ];
@@ -82,12 +84,4 @@ function revisionFor({ target }: Move, { member, architecture }: ReachedMember):
   const revision = target.revisions.get(architecture ?? '');
   if (revision === undefined) throw new Error(`no revision for the architecture of ${member}`);
   return revision;
-}
-
-function isVoter({ facts }: ReachedMember): boolean {
-  return (
-    facts.raft === null ||
-    facts.raft.length === 0 ||
-    facts.raft.some(({ address, role }) => role === 'voter' && address === facts.clusterAddress)
-  );
 }

@@ -3,7 +3,7 @@
  * Its count is measured on a member and its revision known per architecture; anything else is a reason, never a guess.
  */
 import { agreedFix } from '../../diagnose/fix.ts';
-import { findRelease, presentSeries, releaseOf, type Release } from '../../facts/release.ts';
+import { presentSeries, releaseOf, type Release, trackOf } from '../../facts/release.ts';
 import type { TargetSays } from '../../says/refusals/index.ts';
 import { homeTrack, isAstray } from './builds.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
@@ -46,10 +46,10 @@ export function requestedTarget(view: PlannerView, to: string): BuildAnswer {
     const fitting = found.filter(({ revision }) => revision === text);
     return fitting.length === 0 ? unknown({ of: 'no-revision-kept' }) : asTarget(view, fitting);
   }
-  const release = findRelease(view.input.releases, text);
-  if (release === null) return unknown({ of: 'no-version' });
-  const fitting = found.filter((build) => isOfRelease(view, build, release, text));
-  return fitting.length === 0 ? unknown({ of: 'nobody-has', version: release.version }) : asTarget(view, fitting);
+  const [version, track] = [releaseOf(text), trackOf(view.input.releases, text)];
+  if (version === null || track === null) return unknown({ of: 'no-version' });
+  const fitting = found.filter((build) => isOfRelease(view, build, { version, series: track.series }, text));
+  return fitting.length === 0 ? unknown({ of: 'nobody-has', version }) : asTarget(view, fitting);
 }
 
 /** What aligning leads to: the highest build, of the cluster's own track where members have strayed from it; two versions that share the highest count can't be told apart by it. */
@@ -57,7 +57,7 @@ export function highestTarget(view: PlannerView): BuildAnswer {
   const home = homeTrack(view);
   const builds = view.reached
     .filter((member) => !isAstray(view, member, home))
-    .flatMap(buildsOf)
+    .flatMap((member) => buildsOf(member).filter(({ revision }) => revision === member.revision))
     .filter(({ version }) => version !== null);
   const extensions = Math.max(0, ...builds.map((build) => build.extensions));
   const highest = builds.filter((build) => build.extensions === extensions);
@@ -82,7 +82,7 @@ function buildsOf(member: ReachedMember): readonly Found[] {
           {
             architecture: architecture ?? '',
             revision: binary.revision,
-            version: binary.revision === revision ? version : null,
+            version: binary.revision === revision ? version : (facts.keptVersions?.[binary.revision] ?? null),
             extensions: binary.extensions,
             schema: binary.schema,
             localSchema: binary.localSchema,
@@ -95,8 +95,13 @@ function buildsOf(member: ReachedMember): readonly Found[] {
   return [...kept, { architecture: architecture ?? '', revision, version, extensions, schema, localSchema: null }];
 }
 
-/** A kept binary has no label: it counts where its numbers fit no other release of the series. */
-function isOfRelease(view: PlannerView, build: Found, release: Release, asked: string): boolean {
+/** A kept binary whose version could not be read counts where its numbers fit no other release of the series. */
+function isOfRelease(
+  view: PlannerView,
+  build: Found,
+  release: Pick<Release, 'version' | 'series'>,
+  asked: string,
+): boolean {
   if (build.version !== null) return build.version === asked || releaseOf(build.version) === asked;
   const fitting = releasesOf(view, build).filter(({ series }) => series === release.series);
   return releaseOf(asked) === asked && fitting.length === 1 && fitting[0]?.version === release.version;
@@ -120,7 +125,7 @@ export function asTarget(view: PlannerView, builds: readonly Found[]): BuildAnsw
     revisions.set(architecture, revision);
   }
   const version = builds.find((build) => build.version !== null)?.version ?? null;
-  const label = version === null ? null : findRelease(view.input.releases, version);
+  const label = version === null ? null : trackOf(view.input.releases, version);
   const present = presentSeries(view.input.releases, view.reached);
   const same = releasesOf(view, first).filter(({ series }) => present.includes(series));
   const release = label ?? (new Set(same.map((one) => one.series)).size === 1 ? (same[0] ?? null) : null);

@@ -9,6 +9,7 @@ import type { ClusterObservation, MemberFacts, NodeRow } from '../../facts/obser
 import type { Undo } from '../../plan/effects.ts';
 import type { StepKind, PlanStage } from '../../plan/step.ts';
 import type { ReleaseTable } from '../../facts/release.ts';
+import { explainLostLeader } from '../../diagnose/lost-leader.ts';
 
 export interface StrategyInput {
   readonly observation: ClusterObservation;
@@ -19,6 +20,8 @@ export interface StrategyInput {
   readonly to?: string | null;
   /** With `upgrade`: the channel that the members are to follow from then on; null for the one that they follow. */
   readonly channel?: string | null;
+  /** With `upgrade`: the head of that channel is not the target, so refreshes must be held. Where unknown, only a downgrade is held. */
+  readonly hold?: boolean;
   /** With `rollback`: the run to undo. */
   readonly undo?: Undo | null;
   readonly instances: 'keep' | 'stop';
@@ -58,7 +61,8 @@ export interface PlannerView {
 }
 
 export function viewOf(input: StrategyInput): PlannerView {
-  const members = input.diagnosis.members.map((assessment) => join(input, assessment));
+  const observation = explainLostLeader(input.observation);
+  const members = input.diagnosis.members.map((assessment) => join(observation, assessment));
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
   const binary = commonBinary(members);
@@ -78,6 +82,16 @@ export function approvedOrFirst(
   const steps = input.approved?.stages.flatMap((stage) => stage.steps) ?? [];
   const approved = steps.find(({ call }) => call.kind === kind)?.member;
   return able.find(({ member }) => member === approved) ?? able[0] ?? null;
+}
+
+/** The members of each approved stage of that kind, in order; empty before the approval. */
+export function approvedMembers(
+  { input, reached }: PlannerView,
+  kind: StepKind,
+): readonly (readonly ReachedMember[])[] {
+  return (input.approved?.stages ?? [])
+    .filter(({ steps }) => steps[0]?.call.kind === kind)
+    .map(({ steps }) => reached.filter(({ member }) => steps.some((step) => step.member === member)));
 }
 
 /** Count, schema, release word and, where they could be read, the names themselves. */
@@ -112,7 +126,7 @@ function staleRows(rows: ChosenRows | null, binary: CommonBinary | null): readon
   );
 }
 
-function join(input: StrategyInput, assessment: MemberAssessment): PlannedMember {
-  const seen = input.observation.members.find((one) => one.member === assessment.member);
+function join(observation: ClusterObservation, assessment: MemberAssessment): PlannedMember {
+  const seen = observation.members.find((one) => one.member === assessment.member);
   return { ...assessment, facts: assessment.reachable ? (seen?.facts ?? null) : null };
 }

@@ -1,5 +1,5 @@
 /** What proves that the one row is the cause. It is a claim about the row and never about the member: that it will not come back only a person can know. */
-import { newestFatal, waitsFor } from '../../diagnose/log.ts';
+import { isSkewFailure, newestFatal, waitsFor } from '../../diagnose/log.ts';
 import { namesOf } from '../../diagnose/text.ts';
 import type { NodeRow } from '../../facts/observation.ts';
 import { guardFindings } from '../shared/guard-findings.ts';
@@ -124,7 +124,7 @@ function guardCause(view: PlannerView): readonly Reason[] {
 }
 
 function isHeldBack({ phase, facts, hasFix }: ReachedMember, up: boolean): boolean {
-  if (phase === 'crash-looping') return !up && newestFatal(facts)?.pattern === 'behind_fatal';
+  if (phase === 'crash-looping') return !up && isSkewFailure(newestFatal(facts));
   return waitsFor(facts) === 'versions' && (up || hasFix === true);
 }
 

@@ -2,7 +2,7 @@
  * What stands against an upgrade: anything that would stop it half way, known before the first member is changed. What has to be staged
  * for an answer comes last, so that nobody waits for a download that a known reason makes useless.
  */
-import { trackOf } from '../../facts/release.ts';
+import { compareVersions, ltsSeriesBetween, trackOf } from '../../facts/release.ts';
 import type { RefusalCode } from '../../plan/refusal.ts';
 import { guardFindings } from '../shared/guard-findings.ts';
 import { guardHealth } from '../shared/guard-health.ts';
@@ -13,9 +13,10 @@ import type { Move } from '../shared/move.ts';
 import { whereTrue, when, withoutRepeats, type Reason } from '../shared/reasons.ts';
 import { inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
 import { stagedMove } from './target.ts';
+import { guardZfs } from './preflight.ts';
 
 /** LXD from here on does not start while a bucket lies on a member's own disk. */
-const NO_LOCAL_BUCKETS: readonly [number, number] = [6, 8];
+const NO_LOCAL_BUCKETS = '6.8';
 
 export function against(view: PlannerView): readonly Reason[] {
   const anyway = againstAny(view);
@@ -38,6 +39,7 @@ export function against(view: PlannerView): readonly Reason[] {
     ...anyway,
     ...(move.moving.length === 0 ? IN_STEP : []),
     ...guardStaged(view),
+    ...guardZfs(view),
     ...guardTargetSchema(view, move),
     ...guardTracks(view, move),
     ...guardBuckets(view, move),
@@ -117,9 +119,7 @@ function guardStaged(view: PlannerView): readonly Reason[] {
 function guardBuckets({ reached }: PlannerView, { target }: Move): readonly Reason[] {
   const version = target.version ?? '';
   const buckets = Math.max(0, ...reached.map(({ facts }) => facts.staged?.localBuckets ?? 0));
-  const [major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(version) ?? []).slice(1).map(Number);
-  const [from, since] = NO_LOCAL_BUCKETS;
-  const refuses = major > from || (major === from && minor >= since);
+  const refuses = compareVersions(version, NO_LOCAL_BUCKETS) >= 0;
   if (refuses && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
     return [{ code: 'probe-incomplete', says: { of: 'buckets-unread' } }];
   }
@@ -139,13 +139,10 @@ function guardTracks(view: PlannerView, { target, moving }: Move): readonly Reas
     const served = moving.some(
       ({ member }) => member.phase === 'serving' && (member.installed?.extensions ?? 0) > target.extensions,
     );
-    const isInside = track.series === target.series && track.lts;
+    const isInside = track.series === target.series && track.lts && target.lts;
     return when(served && !isInside, 'crossing-tracks', { of: 'cannot-go-lower', from, to });
   }
-  const order = [...new Set(releases.releases.map(({ series }) => series))];
-  const between = order
-    .slice(order.indexOf(track.series) + 1, Math.max(0, order.indexOf(target.series)))
-    .filter((series) => releases.releases.some((release) => release.series === series && release.lts));
+  const between = ltsSeriesBetween(releases, track.series, target.series);
   return when(between.length > 0, 'crossing-tracks', {
     of: 'tracks-skipped',
     from: track.series,

@@ -1,5 +1,4 @@
 /** The build that lies ready on the members: one file for each architecture, measured there. */
-import { trackOf } from '../../facts/release.ts';
 import type { MemberName } from '../../base/ids.ts';
 import { moveTo, type Move } from '../shared/move.ts';
 import { asTarget, type Found } from '../shared/target-build.ts';
@@ -26,10 +25,7 @@ export function stagedMove(view: PlannerView): StagedAnswer {
   const architectures = new Set(reached.map(({ architecture }) => architecture));
   const answer = files.length > architectures.size ? null : asTarget(view, found);
   if (answer?.kind !== 'target') return { kind: 'differs', members: reached.map(({ member }) => member) };
-  const track = trackOf(input.releases, stagedVersion(view));
-  const { target } = answer;
-  const known = track === null ? {} : { series: track.series, lts: track.lts, hasFix: track.hasFix ?? target.hasFix };
-  return { kind: 'move', move: moveTo(view, { ...target, version: stagedVersion(view), ...known }) };
+  return { kind: 'move', move: moveTo(view, answer.target) };
 }
 
 export function requireStagedMove(view: PlannerView): Move {
@@ -38,13 +34,24 @@ export function requireStagedMove(view: PlannerView): Move {
   return answer.move;
 }
 
+export function goesDown({ moving, target }: Move): boolean {
+  return moving.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+}
+
+/** Whether snapd's next refresh would leave the target. */
+export function needsHold(view: PlannerView): boolean {
+  return view.input.hold ?? goesDown(requireStagedMove(view));
+}
+
+/** Members that need a hold of their own: the hold of all snaps is the host's, and a new host has one for two hours. */
+export function toHold(view: PlannerView): readonly ReachedMember[] {
+  const lacking = view.reached.filter(({ facts: { snap } }) => snap?.held === false || snap?.isHeldWithAll === true);
+  return needsHold(view) ? lacking : [];
+}
+
 export function requireStaged({ member, facts }: ReachedMember): Staged {
   if (facts.staged === undefined || facts.staged === null) throw new Error(`nothing is staged on ${member}`);
   return facts.staged;
-}
-
-function stagedVersion({ reached }: PlannerView): string {
-  return reached.map(({ facts }) => facts.staged?.version).find((version) => version !== undefined) ?? '';
 }
 
 /** Its binary must have been measured: what is not known is not planned with. */
