@@ -5,6 +5,7 @@
  * and not judged. Needs root, as the lab does.
  */
 import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { buildPrograms } from '../matrix/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
@@ -13,11 +14,16 @@ import { recover, type Recovered } from './recovery/lockstep.ts';
 import { fileTimes, stopToStart, unitCalls } from './recovery/member-times.ts';
 import { createOperator, type Operator } from './recovery/shell.ts';
 import { describeRatio, describeSeries, median, type Series } from './stats.ts';
+import { startWatch } from './recovery/watch.ts';
 
+/** One turn of the crash loop, which is mostly an election. */
+const CYCLE_MS = 6_000;
 const SHARE_MS = 3_000;
 const RATIO = 1.25;
+/** From the approval until all members are ready, against the script from its start. */
+const READY_RATIO = 1;
 
-/** Resolves with whether both limits were met. */
+/** Resolves with whether all limits were met. */
 export async function benchRecovery(rounds: number): Promise<boolean> {
   buildPrograms();
   const lab = await startLab();
@@ -34,13 +40,16 @@ export async function benchRecovery(rounds: number): Promise<boolean> {
   }
 }
 
+const OURS_READY = 'patch-in-place: approval to all ready';
+const SCRIPT_READY = 'by script: start to all ready';
+
 type Figures = Map<string, number[]>;
 
 async function measure(lab: Lab, operator: Operator, rounds: number): Promise<Figures> {
   const figures: Figures = new Map();
   for (let round = 1; round <= rounds; round += 1) {
     note(`round ${round} of ${rounds}: patch-in-place`);
-    add(figures, await inPlace(lab));
+    add(figures, await inPlace(lab, (CYCLE_MS * (round - 1)) / rounds));
     // Whoever comes second finds the machine's caches warm: they take turns.
     const both = [
       async () => add(figures, await byLockstep(lab)),
@@ -61,8 +70,10 @@ function add(figures: Figures, times: Times): void {
   }
 }
 
-async function inPlace(lab: Lab): Promise<Times> {
+/** A scenario is ready right after a round of crashes. People approve at any moment, so the rounds are spread over one turn of the loop. */
+async function inPlace(lab: Lab, delayMs: number): Promise<Times> {
   await lab.scenario('downgraded-all');
+  await sleep(delayMs);
   const done = await recover(lab, 'patch-in-place');
   const { markedAt, patchedAt, tarMs } = await fileTimes(lab, done.run);
   const names = lab.members.map(({ name }) => name);
@@ -78,6 +89,7 @@ async function inPlace(lab: Lab): Promise<Times> {
     ['approval to patch but tar', before],
     ['rules met to final card', end],
     ['own share', before + end],
+    [OURS_READY, readyAt - done.approvedAt],
     ['tar', tarMs],
     ['healing', readyAt - patchedAt],
     ['wait: heartbeats', Math.max(0, ruleAt - onlineAt)],
@@ -98,8 +110,12 @@ async function byLockstep(lab: Lab): Promise<Times> {
 async function byHand(lab: Lab, operator: Operator): Promise<Times> {
   await lab.scenario('downgraded-all');
   const begun = Date.now();
-  const { stages } = await operator.runbook();
+  const { begunAt, stages } = await operator.runbook();
+  const watch = startWatch(lab);
+  await lab.waitUntil('all are ready', async () => watch.isAllReady(), 120);
+  const { readyAt } = await watch.stop();
   return [
+    [SCRIPT_READY, Math.max(...Object.values(readyAt)) - begunAt],
     ['script: first stop to last start', stopToStart(unitCalls(lab, begun))],
     ...stages.map(([stage, ms]) => [`script: ${stage}`, ms] as const),
   ];
@@ -119,6 +135,12 @@ function report(rounds: number, figures: Figures): boolean {
   const ours = series('Lockstep: first stop to last start');
   const script = series('script: first stop to last start');
   const ratio = describeRatio('Lockstep / script', ours, script, RATIO);
+  const ready = describeRatio(
+    'Lockstep / script, until all are ready',
+    series(OURS_READY),
+    series(SCRIPT_READY),
+    READY_RATIO,
+  );
   const split = ['marker', 'probe', 'back-up but tar', 'write', 'approval to patch but tar', 'rules met to final card'];
   const beside = ['tar', 'healing', 'wait: heartbeats', 'approval to final card'];
   const stages = [...figures.keys()].filter((name) => /^(Lockstep|script): /.test(name) && !name.includes('first'));
@@ -128,13 +150,16 @@ function report(rounds: number, figures: Figures): boolean {
     `${line('own share')}   (at most ${SHARE_MS} ms)${met ? '' : '   OVER'}`,
     'beside it, not judged: the archive, LXD itself, and what the rules wait for',
     ...beside.map(line),
+    'the whole recovery',
+    ...[OURS_READY, SCRIPT_READY].map(line),
+    ready.text,
     'stop-patch-start, members stopped',
     ...[ours, script].map(describeSeries),
     ratio.text,
     ...stages.map(line),
   ];
   process.stdout.write(`\n${lines.join('\n  ')}\n`);
-  return met && ratio.met;
+  return met && ready.met && ratio.met;
 }
 
 function note(text: string): void {

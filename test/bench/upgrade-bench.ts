@@ -9,14 +9,13 @@ import { allServing, changesDone, waiting } from '../lab/state.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
 import { describeEnd, lastOf, runConsole } from '../lab/support/console.ts';
-import { describeRatio, describeSeries, type Series } from './stats.ts';
+import { describeRatio, describeSeries, median, type Series } from './stats.ts';
 import { type Silence, watchSilence } from './upgrade/silence.ts';
 
 const TO: Revision = '503';
 /** snapd's own share between stop and start, as one real member alone needs it. */
 const COPY_S = 4;
-/** The first member alone costs a second change, but no second silence. */
-const RATIO = 1.5;
+const RATIO = 1;
 
 type Way = (lab: Lab, names: readonly string[]) => Promise<void>;
 
@@ -32,7 +31,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   },
 };
 
-/** Resolves with whether nobody served for hardly longer than with all at once. */
+/** Resolves with whether the downtime was at most that of the better way by hand. */
 export async function benchUpgrade(rounds: number): Promise<boolean> {
   ensureBuilt();
   await fetchPair();
@@ -80,9 +79,10 @@ function report(rounds: number, figures: ReadonlyMap<string, readonly Silence[]>
   });
   const names = Object.keys(WAYS);
   const nobody = names.map((name) => series(name, 'nobodyMs'));
-  const [ours, atOnce] = nobody;
-  if (ours === undefined || atOnce === undefined) throw new Error('two ways are compared');
-  const ratio = describeRatio('upgrade / all at once, nobody serves', ours, atOnce, RATIO);
+  const [ours, ...byHand] = nobody;
+  const [best] = byHand.toSorted((a, b) => median(a.ms) - median(b.ms));
+  if (ours === undefined || best === undefined) throw new Error('two ways are compared');
+  const ratio = describeRatio('upgrade / the better way by hand, downtime', ours, best, RATIO);
   const lines = [
     `another LXD on 3 members, ${rounds} rounds; snapd needs ${COPY_S} s between stop and start`,
     ...nobody.map(describeSeries),

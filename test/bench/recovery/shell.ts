@@ -81,6 +81,8 @@ for stage in stop backup patch start; do on "$@"; done
 `;
 
 interface ScriptRun {
+  /** With its connections open, ms UTC. */
+  readonly begunAt: number;
   /** Name and ms of each stage, in order. */
   readonly stages: readonly (readonly [stage: string, ms: number])[];
 }
@@ -125,6 +127,7 @@ export async function createOperator(lab: Lab): Promise<Operator> {
         .map((line) => line.split(' '))
         .map(([stage = '', at = '']) => [stage, Number(at)] as const);
       return {
+        begunAt: marks[0]?.[1] ?? Number.NaN,
         stages: marks.slice(1).map(([stage, at], index) => [stage, at - (marks[index]?.[1] ?? at)] as const),
       };
     },

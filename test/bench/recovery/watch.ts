@@ -23,6 +23,7 @@ export interface Watched {
 }
 
 export interface Watch {
+  isAllReady(): boolean;
   stop(): Promise<Watched>;
 }
 
@@ -67,6 +68,7 @@ export function startWatch(lab: Lab): Watch {
   }
   const looking = lookOn();
   return {
+    isAllReady: () => names.every((name) => readyAt[name] !== undefined),
     async stop() {
       ending.abort();
       await looking;

@@ -3,13 +3,15 @@ import { get } from 'node:https';
 import type { LabMember } from '../../lab/machines.ts';
 
 export interface Silence {
-  /** The longest time in which no member answered. */
+  /** All times together in which no member answered. */
   readonly nobodyMs: number;
   /** All times together in which some member did not. */
   readonly notAllMs: number;
 }
 
-const EVERY_MS = 200;
+const EVERY_MS = 100;
+/** A shorter pause between two answers is a slow answer. */
+const GAP_MS = 600;
 const PATIENCE_MS = 1000;
 
 export function watchSilence(members: readonly LabMember[]): { stop(): Promise<Silence> } {
@@ -18,7 +20,7 @@ export function watchSilence(members: readonly LabMember[]): { stop(): Promise<S
   const watching = members.map(async ({ host }, index) => {
     while (!ending.signal.aborted) {
       const asked = Date.now();
-      if (await doesAnswer(host)) answers[index]?.push(asked);
+      if (await doesAnswer(host)) answers[index]?.push(Date.now());
       await new Promise((resolve) => setTimeout(resolve, Math.max(0, asked + EVERY_MS - Date.now())));
     }
   });
@@ -43,13 +45,13 @@ function doesAnswer(host: string): Promise<boolean> {
   });
 }
 
-/** A gap is longer than two questions: each member answers every 200 ms. */
+/** `answers`: per member, when its answers arrived. */
 export function silenceOf(answers: readonly (readonly number[])[]): Silence {
   const all = answers.flat().toSorted((a, b) => a - b);
   const gaps = (times: readonly number[]): readonly (readonly [number, number])[] =>
     times.slice(1).flatMap((at, index) => {
       const before = times[index] ?? at;
-      return at - before > 3 * EVERY_MS ? [[before, at] as const] : [];
+      return at - before > GAP_MS ? [[before, at] as const] : [];
     });
   const nobody = gaps(all).map(([from, to]) => to - from);
   const missing = answers.flatMap(gaps).toSorted(([a], [b]) => a - b);
@@ -58,5 +60,5 @@ export function silenceOf(answers: readonly (readonly number[])[]): Silence {
     notAllMs += Math.max(0, to - Math.max(from, until));
     until = Math.max(until, to);
   }
-  return { nobodyMs: Math.max(0, ...nobody), notAllMs };
+  return { nobodyMs: nobody.reduce((sum, ms) => sum + ms, 0), notAllMs };
 }
