@@ -54,7 +54,7 @@ case $1 in
   version) printf 'snap    2.68.3\\nsnapd   2.68.3+ubuntu24.04\\nseries  16\\n' ;;
   download)
     revision=\${3#--revision=} to=\${4#--target-directory=}
-    [ -e slow ] && exec sleep 600
+    [ -e slow ] && exec /bin/sleep 600
     [ -e refusal ] && { cat refusal >&2; exit 1; }
     if [ -e cut ]; then rm cut; head -c 5 store >"$to/lxd_$revision.snap.partial"; echo 'error: unexpected EOF' >&2; exit 1; fi
     rm -f "$to/lxd_$revision.snap.partial"
@@ -162,6 +162,11 @@ describe('staging', () => {
       isSnapdTooOld: true,
       localBuckets: null,
       certificateUntil: null,
+      companions: [],
+      kernel: release(),
+      kernelWanted: null,
+      nvidiaRuntimeUses: null,
+      zfs: { isExternal: false, module: null, pools: null, tools: [] },
     });
     expect(facts.binaries.find(({ revision }) => revision === '33000')).toMatchObject({
       extensions: NAMES.length,
