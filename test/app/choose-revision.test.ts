@@ -67,6 +67,12 @@ test('where LXD’s own refresh left some behind, they are brought along', () =>
   expect(choose([{ revision: '38767' }, { offer: offer('38767') }])).toMatchObject({ to: '38767' });
 });
 
+test('with the store closed, the next step names the revision that finishes the upgrade', () => {
+  const closed = { kind: 'unknown', text: 'failed: error: cannot list updates: store is marked offline' };
+  expect(choose([{ offer: closed }, { offer: closed, revision: '38767' }])).toMatch(/^store-closed: .* --to 38767$/);
+  expect(choose([{ offer: closed }, { offer: closed }])).toMatch(/^store-closed: .* status prod$/);
+});
+
 test('where the store lets some have it before others, all get the newest', () => {
   expect(choose([{ offer: offer('38767') }, {}])).toMatchObject({ revisions: ['38767', '38767'] });
 });

@@ -314,6 +314,13 @@ describe('what may be missing', { tags: 'long' }, () => {
     expect(root.has('installed')).toBe(false);
   });
 
+  test('a cohort that is yet to be restored is seen', () => {
+    const root = member();
+    expect(look(root).facts.isCohortDue).toBeUndefined();
+    root.put('var/lib/lockstep/cohort', '+\n');
+    expect(look(root).facts.isCohortDue).toBe(true);
+  });
+
   test('leftovers are seen, and an unreadable answer is not "none"', () => {
     const root = member();
     root.put(`${DATABASE}/patch.global.sql`, 'UPDATE nodes SET api_extensions=1;\n');

@@ -139,5 +139,11 @@ function notFound({ to, members, offers }: Known, architecture: string): NoTarge
   if (to !== null) return { of: 'no-version', to };
   const silent = members.find((member) => (member.architecture ?? '') === architecture)?.member ?? null;
   const offer = silent === null ? undefined : offers.get(silent);
+  if (silent !== null && offer?.kind === 'unknown' && offer.text.includes('marked offline')) {
+    const own = members.filter((member) => (member.architecture ?? '') === architecture);
+    const revisions = [...new Set(own.flatMap(({ revision }) => revision ?? []))];
+    const [highest = null] = revisions.length > 1 ? revisions.toSorted((a, b) => Number(b) - Number(a)) : [];
+    return { of: 'store-closed', member: silent, revision: highest };
+  }
   return { of: 'store-silent', member: silent, why: offer?.kind === 'unknown' ? offer.text : null };
 }

@@ -303,6 +303,8 @@ export interface MemberFacts {
   readonly binaries: readonly BinaryFacts[];
   /** Present while snapd's store access is off. `opensAt`: the deadline of Lockstep's timer, on the member's clock; null without one. */
   readonly storeClosed?: { readonly opensAt: number | null };
+  /** An aborted upgrade could not restore the snap's cohort yet. The next upgrade does. */
+  readonly isCohortDue?: true;
   /** Revision → version, of the revisions that snapd keeps; absent where none could be read. */
   readonly keptVersions?: Readonly<Record<string, string>>;
   /** Null where nothing is staged; absent in observations from before there was staging. */

@@ -126,6 +126,7 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
     binaries: binaries.binaries,
     ...(keptVersions === null ? {} : { keptVersions }),
     ...(storeClosed === null ? {} : { storeClosed }),
+    ...(parts.has('cohort-due') ? { isCohortDue: true } : {}),
     staged: parts.has('staged') ? take(parseStaged(parts)) : null,
     process: processOf(binaries, table),
     ready,

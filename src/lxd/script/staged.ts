@@ -1,5 +1,5 @@
 /**
- * Probe, what is staged for an upgrade. A member where nothing is pays with two tests of a builtin. `staged` is written last and whole, so
+ * Probe, what is staged for an upgrade. A member where nothing is pays with three tests of a builtin. `staged` is written last and whole, so
  * that what lies beside it without it counts for nothing.
  */
 
@@ -14,6 +14,7 @@ export const UNIT_FOLDER = '$R/etc/systemd/system';
 export const STAGED_SCRIPT = `G="${UPGRADE_FOLDER}"
 staged() {
   if [ -f "${UNIT_FOLDER}/${STORE_TIMER}" ]; then run store-timer 2 head -c 4096 "${UNIT_FOLDER}/${STORE_TIMER}"; fi
+  if [ -f "\${G%/*}/cohort" ]; then run cohort-due 2 head -c 0 "\${G%/*}/cohort"; fi
   [ -f "$G/staged" ] || return 0
   run staged 2 head -c 4096 "$G/staged"
   run certificate 2 head -c 65536 "$L/cluster.crt"

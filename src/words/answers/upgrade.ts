@@ -11,6 +11,8 @@ export type NoTarget =
   | { readonly of: 'no-track'; readonly version: string }
   /** `why`: remote text. */
   | { readonly of: 'store-silent'; readonly member: MemberName | null; readonly why: string | null }
+  /** `revision`: the highest that a member runs; null where all run the same. */
+  | { readonly of: 'store-closed'; readonly member: MemberName; readonly revision: string | null }
   | {
       readonly of: 'there-already';
       readonly revision: string;
@@ -33,6 +35,8 @@ export function noTargetWords(says: NoTarget): string {
       return `LXD ${says.version} is not of the track that the members follow, and the store has no track for it. snapd's next refresh would replace it.`;
     case 'store-silent':
       return `What the channel has could not be asked on ${says.member ?? 'any member'}${says.why === null ? '' : `: ${says.why}`}.`;
+    case 'store-closed':
+      return `The snap store is closed on ${says.member}, so the newest release of its channel is unknown.`;
     case 'there-already': {
       const { revision, version, isNewest } = says;
       const what = version === null ? `revision ${revision}` : `LXD ${version} (revision ${revision})`;
@@ -54,6 +58,10 @@ export function noTargetNext(cluster: ClusterName, says: NoTarget): Phrase {
       return phrase`List the channels on a member (snap info lxd) and name one, as in ${lxd(`upgrade ${cluster} --to 5.21/stable`)}`;
     case 'store-silent':
       return `Look on ${says.member ?? 'a member'}: snap refresh --list`;
+    case 'store-closed':
+      return says.revision === null
+        ? phrase`See when it reopens: ${lxd(`status ${cluster}`)}`
+        : phrase`To finish the upgrade: ${lxd(`upgrade ${cluster} --to ${says.revision}`)}`;
     case 'there-already':
       if (says.switchTo !== null)
         return `To change only the channel, on each member: sudo snap switch lxd --channel=${says.switchTo}`;

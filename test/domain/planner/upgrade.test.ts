@@ -113,6 +113,12 @@ test('a first member that fails with the new LXD goes back to that of the others
   expect(codesOf(asked(before, { to: BUILDS['6.1'].revision }))).toEqual(['not-staged']);
 });
 
+test('the plan names a cohort that an aborted upgrade has yet to restore', () => {
+  const m2 = { facts: { ...staged('5.21.4').facts, isCohortDue: true } };
+  const { afterwards } = requirePlan(asked(ready('5.21.3', '5.21.4', { m2 }))).upgrade;
+  expect(afterwards.map(({ inCohort }) => inCohort)).toEqual([false, true, false]);
+});
+
 test('the plan says what was measured on the files that lie there, so that the approval covers it', () => {
   const told = requirePlan(asked(ready('5.21.3', '6.6'), { channel: '6/stable' }));
   expect(told.upgrade).toEqual({

@@ -68,7 +68,7 @@ function afterwardsOf(view: PlannerView): NonNullable<UpgradeFacts['afterwards']
   return view.reached.map((member) => ({
     member: member.member,
     channel: view.input.channel ?? member.facts.snap?.tracking ?? null,
-    inCohort: member.facts.snap?.inCohort === true,
+    inCohort: member.facts.snap?.inCohort === true || member.facts.isCohortDue === true,
     held: member.facts.snap?.held === true || held.includes(member),
   }));
 }
