@@ -4,6 +4,8 @@ import { diagnose } from '../../src/domain/diagnose/index.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/facts/observation.ts';
 import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { beginHistory, foldHistory, judgeEnd } from '../../src/domain/verify/index.ts';
+import type { Unmet } from '../../src/domain/verify/types.ts';
+import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
 import { unmetWords } from '../../src/words/runs/end.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
@@ -25,20 +27,21 @@ function look(onM2: Partial<MemberFacts> = {}, spec: Partial<ObservationSpec> = 
   return observationOf({ members, rows: 387, ...spec, row });
 }
 
-function saidOf(second: ClusterObservation, before: ClusterObservation): readonly string[] {
+function verificationGolden(second: ClusterObservation, before: ClusterObservation): Golden {
   const made = requirePlan(plan(before));
   const pids = { m1: 1000, m2: 1001, m3: 1002 };
   let history = beginHistory({ heartbeats: { m1: 1, m2: 1, m3: 1 }, pids });
-  let unmet: readonly string[] = [];
+  let unmet: readonly Unmet[] = [];
   for (const observation of [look(INSTANCES), second]) {
     const diagnosis = diagnose(observation, RELEASES);
     history = foldHistory(history, observation, diagnosis, made.baseline.targets);
     const judged = judgeEnd({ verbs: VERBS, plan: made, observation, diagnosis, history, settingsAreBack: true });
-    unmet = judged.unmet.map(
-      (one) => `  ${one.code} ${one.member ?? 'all'}${one.lasting ? ' lasting' : ''}: ${unmetWords(one)}`,
-    );
+    unmet = judged.unmet;
   }
-  return unmet;
+  return {
+    decisions: unmet.map((one) => JSON.stringify(one)),
+    messages: unmet.map((one) => [one.code, unmetWords(one)]),
+  };
 }
 
 const LATER = NOW + 10_000;
@@ -88,13 +91,16 @@ const ENDS: Readonly<Record<string, ClusterObservation>> = {
 test('what is said of an end that is not met', async () => {
   const before = { m2: { facts: INSTANCES } };
   const healing = { facts: { ...INSTANCES, settings: { ...HEALING.settings, healingThresholdS: 60 } } };
-  const lines = Object.entries(ENDS).flatMap(([name, end]) => [
-    name,
-    ...saidOf(end, downgradedAll(before)),
-    ` after a start of daemons`,
-    ...saidOf(end, stoppedAll(before)),
-    ` after healing was put back`,
-    ...saidOf(end, downgradedAll({ m1: healing, m2: healing, m3: healing })),
-  ]);
-  await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('goldens/ends.txt');
+  const { decisions, messages } = joinGoldens(
+    Object.entries(ENDS).flatMap(([name, end]) => [
+      withHeading(name, verificationGolden(end, downgradedAll(before))),
+      withHeading(`${name}, after the daemons were started`, verificationGolden(end, stoppedAll(before))),
+      withHeading(
+        `${name}, after healing was restored`,
+        verificationGolden(end, downgradedAll({ m1: healing, m2: healing, m3: healing })),
+      ),
+    ]),
+  );
+  await expect(decisions.join('\n')).toMatchFileSnapshot('goldens/decisions/verification.txt');
+  await expect(formatWording(messages)).toMatchFileSnapshot('goldens/wording/verification.txt');
 });

@@ -1,153 +1,176 @@
 /**
- * A golden: everything that Lockstep says of one situation, as text that a person can read and a change shows up in. Owns the form;
- * the situations are in `test/domain/goldens/scenarios`. Nothing is left out, so that no text changes unseen.
+ * Golden files for diagnosis and planning. Decisions and wording are kept apart: a decision golden contains codes, members and
+ * values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct message once.
  */
+import { phraseText } from '../../src/domain/base/phrase.ts';
 import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check-move.ts';
 import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
-import type { Finding } from '../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import type { Alternative } from '../../src/domain/plan/plan.ts';
-import type { Refusal } from '../../src/domain/plan/refusal.ts';
-import type { PlanStage } from '../../src/domain/plan/step.ts';
+import type { Finding, FindingWay } from '../../src/domain/finding/finding.ts';
+import { commandWords } from '../../src/domain/finding/way.ts';
+import type { Plan } from '../../src/domain/plan/plan.ts';
+import type { Answer } from '../../src/domain/planner/answer.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
-import { plan, type Told, type ToldPlan } from './planning.ts';
-import { RELEASES } from './releases.ts';
+import { evidenceWords } from '../../src/words/evidence.ts';
 import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
 import { checkWords } from '../../src/words/move-verdicts.ts';
-import { evidenceWords } from '../../src/words/evidence.ts';
-import { phraseText } from '../../src/domain/base/phrase.ts';
+import { plannedInWords } from '../../src/words/planned.ts';
+import { planWords } from '../../src/words/plans/index.ts';
+import { stageTitle } from '../../src/words/plans/stages.ts';
+import { plan } from './planning.ts';
+import { RELEASES } from './releases.ts';
 
 export interface Scenario {
-  /** File name of the golden. */
+  /** File name of the decision golden. */
   readonly name: string;
-  /** What the situation is, for the reader. */
+  /** One line that describes the scenario. */
   readonly about: string;
   readonly observation: ClusterObservation;
-  /** Recoveries that are asked for besides the one with no strategy named. */
+  /** Recovery requests to plan in addition to the default one. */
   readonly asks?: readonly Partial<PlanInput>[];
-  /** Versions and revisions that a check is asked of. */
+  /** Versions and revisions to pass to `check --to`. */
   readonly checks?: readonly string[];
 }
 
-export function goldenOf({ about, observation, asks = [], checks = [] }: Scenario): string {
+/** A message: where it is shown, and its text. */
+export type Message = readonly [key: string, text: string];
+
+export interface Golden {
+  readonly decisions: readonly string[];
+  readonly messages: readonly Message[];
+}
+
+export function scenarioGolden({ observation, asks = [], checks = [] }: Scenario): Golden {
   const diagnosis = diagnose(observation, RELEASES);
-  return [
-    about,
-    ...describeDiagnosis(diagnosis),
-    ...[{}, ...asks].flatMap((ask) => ['', `> recover ${wordsOf(ask)}`, ...describePlanned(plan(observation, ask))]),
-    ...checks.flatMap((to) => [
-      '',
-      `> check --to ${to}`,
-      ...describeCheck(checkMove(observation, diagnosis, RELEASES, to)),
-    ]),
-    '',
-  ].join('\n');
-}
-
-function wordsOf(ask: Partial<PlanInput>): string {
-  return Object.entries(ask)
-    .map(([key, value]) => `--${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`)
-    .join(' ');
-}
-
-function describeDiagnosis({ findings, rows, members }: Diagnosis): readonly string[] {
-  const table = (rows?.rows ?? []).map((row) => `    ${JSON.stringify(row)}`);
-  return [
-    '',
-    '> status',
-    ...members.map((member) => {
-      const names = member.installed?.names?.length ?? null;
-      const { installed, ...rest } = member;
-      return `  ${JSON.stringify({ ...rest, installed: installed === null ? null : { ...installed, names } })}`;
-    }),
-    rows === null
-      ? '  no table'
-      : `  table of ${rows.member}, ${rows.source}, at ${rows.at}, schema ${rows.databaseSchema}`,
-    ...table,
-    ...findings.flatMap(describeFinding),
-  ];
-}
-
-function describeFinding(finding: Finding): readonly string[] {
-  return [
-    '',
-    `  ${finding.severity} ${finding.kind} (${finding.members.join(', ')})`,
-    `    ${titleOf(finding)}`,
-    `    ${causeOf(finding)}`,
-    ...finding.evidence.map((one) => `    - ${one.member} ${one.source} ${one.at}: ${evidenceWords(one)}`),
-    ...listed('    extensions missing', finding.extensionsMissing),
-    `    Next: ${nextOf(finding)}`,
-  ];
-}
-
-function listed(title: string, words: readonly string[]): readonly string[] {
-  return words.length === 0 ? [] : [`${title}: ${words.join(', ')}`];
-}
-
-function describePlanned(planned: Told): readonly string[] {
-  const answer =
-    planned.kind === 'plan' ? describePlan(planned.plan, planned.recommended) : describeRefusal(planned.refusal);
-  return [...answer, ...planned.alternatives.map(describeAlternative)];
-}
-
-function describeAlternative({ strategy, possible, why }: Alternative): string {
-  return `  ${possible ? 'or' : 'not'} ${strategy}: ${why}`;
-}
-
-function describeRefusal({ cluster, reasons, next }: Refusal): readonly string[] {
-  return [
-    `  refused, ${cluster}`,
-    ...reasons.map(({ code, text }) => `    ${code}: ${text}`),
-    `    Next: ${phraseText(next)}`,
-  ];
-}
-
-function describePlan(made: ToldPlan, recommended: boolean): readonly string[] {
-  const {
-    run,
-    cluster,
-    strategy,
-    stages,
-    baseline,
-    outage,
-    instances,
-    irreversible,
-    rollback,
-    warnings,
-    around,
-    ...rest
-  } = made;
-  const { targets, ...lives } = baseline;
-  return [
-    `  ${strategy} of ${cluster}, run ${run}${recommended ? ', recommended' : ''}`,
-    `    Outage: ${outage}`,
-    `    Instances: ${instances}`,
-    ...irreversible.map((text) => `    Irreversible: ${text}`),
-    `    Rollback: ${rollback}`,
-    ...warnings.map((text) => `    Warning: ${text}`),
-    ...around.map((text) => `    Around: ${text}`),
-    ...stages.flatMap(describeStage),
-    ...targets.map((target) => `    End: ${JSON.stringify(target)}`),
-    `    Baseline: ${JSON.stringify(lives)}`,
-    ...Object.entries(rest)
-      .filter(([key]) => key !== 'facts')
-      .map(([key, value]) => `    ${key}: ${JSON.stringify(value)}`),
-  ];
-}
-
-function describeStage({ title, steps, after }: PlanStage): readonly string[] {
-  return [
-    `    ${title}${after === undefined ? '' : ` (after ${after})`}`,
-    ...steps.map(
-      ({ id, member, call, effect, timeoutMs }) =>
-        `      ${id} ${member} ${effect} within ${timeoutMs} ms: ${JSON.stringify(call)}`,
+  return joinGoldens([
+    diagnosisGolden(diagnosis),
+    ...[{}, ...asks].map((ask) => withHeading(`> recover ${json(ask)}`, answerGolden(plan(observation, ask).raw))),
+    ...checks.map((to) =>
+      withHeading(`> check --to ${to}`, checkGolden(checkMove(observation, diagnosis, RELEASES, to))),
     ),
-  ];
+  ]);
 }
 
-function describeCheck({ verdict, count, schema, fixedIn, order, reasons }: CheckAnswer): readonly string[] {
-  return [
-    `  ${verdict}, ${count} extensions, schema ${schema}, fixed in ${fixedIn}, in this order: ${order.join(', ')}`,
-    ...reasons.map((reason) => `    ${checkWords(reason)}`),
-  ];
+export function joinGoldens(parts: readonly Golden[]): Golden {
+  return { decisions: parts.flatMap((part) => part.decisions), messages: parts.flatMap((part) => part.messages) };
+}
+
+export function withHeading(heading: string, { decisions, messages }: Golden): Golden {
+  return { decisions: [heading, ...decisions.map((line) => `  ${line}`), ''], messages };
+}
+
+/** Lists the messages sorted by key, without repeats and without those in `listedElsewhere`. */
+export function formatWording(messages: readonly Message[], listedElsewhere: readonly Message[] = []): string {
+  const shapes = new Set(listedElsewhere.map(shapeOf));
+  const distinct = messages.filter((message) => !shapes.has(shapeOf(message)) && shapes.add(shapeOf(message)));
+  return distinct
+    .toSorted(([a], [b]) => Number(a > b) - Number(a < b))
+    .map(([key, text]) => `${key}: ${text}\n`)
+    .join('');
+}
+
+/** Two texts count as the same message if they differ only in numbers, member names or quoted output. */
+function shapeOf([, text]: Message): string {
+  return text
+    .replaceAll(/“[^”]*”|level=.*/g, '“”')
+    .replaceAll(/\d+(?:[.:-][\da-f]+)*/g, '0')
+    .replaceAll(/m0(?:(?:, | and )m0)*/g, 'm0');
+}
+
+function diagnosisGolden({ findings, rows, members }: Diagnosis): Golden {
+  const memberLines = members.map(({ installed, ...rest }) =>
+    json({ ...rest, installed: installed === null ? null : { ...installed, names: installed.names?.length ?? null } }),
+  );
+  const table =
+    rows === null
+      ? ['no table']
+      : [
+          `table of ${rows.member}, ${rows.source}, at ${rows.at}, schema ${rows.databaseSchema}`,
+          ...rows.rows.map((row) => `  ${json(row)}`),
+        ];
+  const facts = { decisions: [...memberLines, ...table], messages: [] };
+  return withHeading('> status', joinGoldens([facts, ...findings.map(findingGolden)]));
+}
+
+function findingGolden(finding: Finding): Golden {
+  const { severity, kind, members, says, evidence, extensionsMissing, besides, way } = finding;
+  return {
+    decisions: [
+      `${severity} ${kind} (${members.join(', ')})${besides === undefined ? '' : ` ${besides}`} ${json(says)}`,
+      ...evidence.map((one) => `  - ${one.member} ${one.source} ${one.at}: ${json(one.says)}`),
+      ...(extensionsMissing.length === 0 ? [] : [`  extensions missing: ${extensionsMissing.join(', ')}`]),
+      `  ${formatNext(way)}`,
+    ],
+    messages: [
+      [`finding ${kind}`, `title: ${titleOf(finding)}`],
+      [`finding ${kind}`, `cause: ${causeOf(finding)}`],
+      [`finding ${kind}`, `next: ${nextOf(finding)}`],
+      ...evidence.map((one): Message => [`evidence ${one.source}`, evidenceWords(one)]),
+    ],
+  };
+}
+
+function formatNext({ act, command }: FindingWay): string {
+  return `next: ${'kind' in act ? act.kind : json(act)}${command === null ? '' : ` → ${commandWords(command)}`}`;
+}
+
+export function answerGolden(answer: Answer): Golden {
+  const worded = plannedInWords(answer);
+  const alternatives: Golden = {
+    decisions: answer.alternatives.map(({ strategy, against }) =>
+      against === null ? `or ${strategy}` : `not ${strategy}: ${json(against)}`,
+    ),
+    messages: worded.alternatives.map(({ strategy, why }) => [`alternative ${strategy}`, why]),
+  };
+  if (answer.kind === 'plan') return joinGoldens([planGolden(answer.plan, answer), alternatives]);
+  if (worded.kind !== 'refusal') throw new Error('a refusal was formatted as a plan');
+  const refusal: Golden = {
+    decisions: [
+      `refused ${answer.cluster}`,
+      ...answer.reasons.map(({ code, says }) => `  ${code} ${json(says)}`),
+      `  ${formatNext(answer.next.way)}`,
+    ],
+    messages: [
+      ...worded.refusal.reasons.map(({ code, text }): Message => [`refusal ${code}`, text]),
+      ['refusal', `next: ${phraseText(worded.refusal.next)}`],
+    ],
+  };
+  return joinGoldens([refusal, alternatives]);
+}
+
+function planGolden(made: Plan, { recommended }: { readonly recommended: boolean }): Golden {
+  const { strategy, stages, facts: _facts, ...rest } = made;
+  const { outage, instances, irreversible, rollback, warnings, around } = planWords(made);
+  const texts = { outage, instances, irreversible, rollback, warnings, around };
+  return {
+    decisions: [
+      `plan ${strategy}${recommended ? ' (recommended)' : ''}`,
+      ...Object.entries(rest).map(([key, value]) => `  ${key}: ${json(value)}`),
+      ...stages.flatMap(({ steps, after }) =>
+        steps.map(
+          ({ id, member, call, effect, timeoutMs }) =>
+            `  ${id} ${member} ${effect}${after === undefined ? '' : ` after ${after}`} within ${timeoutMs} ms: ${json(call)}`,
+        ),
+      ),
+    ],
+    messages: [
+      ...Object.entries(texts).flatMap(([key, value]) => [value].flat().map((text): Message => [`plan ${key}`, text])),
+      ...stages.map((stage): Message => ['plan stage', stageTitle(made, stage)]),
+    ],
+  };
+}
+
+function checkGolden({ verdict, count, schema, fixedIn, order, reasons }: CheckAnswer): Golden {
+  return {
+    decisions: [
+      `${verdict} ${json({ count, schema, fixedIn, order })}`,
+      ...reasons.map((reason) => `  ${json(reason)}`),
+    ],
+    messages: reasons.map((reason) => [`check ${reason.of}`, checkWords(reason)]),
+  };
+}
+
+/** A finding nested in another value is reduced to its kind and members. */
+function json(value: unknown): string {
+  return JSON.stringify(value, (key, field) => (key === 'finding' ? `${field.kind} (${field.members})` : field));
 }

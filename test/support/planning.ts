@@ -4,6 +4,7 @@ import { requireRunId } from '../../src/domain/base/ids.ts';
 import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
 import type { Plan, Planned } from '../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
+import type { Answer } from '../../src/domain/planner/answer.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
 import { VERBS } from '../../src/lxd/verbs/index.ts';
 import { plannedInWords } from '../../src/words/planned.ts';
@@ -33,12 +34,14 @@ export function inputOf(observation: ClusterObservation, options: Partial<PlanIn
 
 /** A plan with every text that a person reads of it. */
 export type ToldPlan = Omit<Plan, keyof PlanWords> & PlanWords;
-export type Told =
+export type Told = { readonly raw: Answer } & (
   | Extract<Planned, { kind: 'refusal' }>
-  | (Omit<Extract<Planned, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan });
+  | (Omit<Extract<Planned, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan })
+);
 
 export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Told {
-  const planned = plannedInWords(planRecovery(inputOf(observation, options), VERBS));
+  const raw = planRecovery(inputOf(observation, options), VERBS);
+  const planned = { ...plannedInWords(raw), raw };
   return planned.kind === 'plan'
     ? { ...planned, plan: told(planned.plan) }
     : { ...planned, refusal: { ...planned.refusal, next: phraseText(planned.refusal.next) } };

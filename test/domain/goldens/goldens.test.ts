@@ -1,16 +1,23 @@
-/** Every text that Lockstep has for a situation, held against the file of that name. A changed text is read before it is accepted. */
+/** Compares every scenario with its decision golden, and their messages with one wording snapshot per topic. */
 import { expect, test } from 'vitest';
-import { goldenOf } from '../../support/golden.ts';
+import { formatWording, scenarioGolden } from '../../support/golden.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 
-test('no two scenarios share a file', () => {
+const GOLDENS = SCENARIOS.map((scenario) => ({ ...scenario, ...scenarioGolden(scenario) }));
+
+test('scenario names are unique', () => {
   const names = SCENARIOS.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
 });
 
-test.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
-  'what is said of %s',
-  async (name, scenario) => {
-    await expect(goldenOf(scenario)).toMatchFileSnapshot(`texts/${name}.txt`);
+test.each(GOLDENS.map(({ name, about, decisions }) => [name, about, decisions] as const))(
+  'decisions for %s: %s',
+  async (name, _about, decisions) => {
+    await expect(decisions.join('\n')).toMatchFileSnapshot(`decisions/${name}.txt`);
   },
 );
+
+test.each(['finding', 'evidence', 'refusal', 'alternative', 'plan', 'check'])('wording of each %s', async (topic) => {
+  const messages = GOLDENS.flatMap((golden) => golden.messages).filter(([key]) => key.split(' ')[0] === topic);
+  await expect(formatWording(messages)).toMatchFileSnapshot(`wording/${topic}.txt`);
+});

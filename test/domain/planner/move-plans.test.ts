@@ -1,9 +1,9 @@
 /** Bringing members to one build: the steps, and what a person is told of them. */
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import type { Planned } from '../../../src/domain/plan/plan.ts';
 import { align, binaryLike, clusterOf, lower, snapOf, upgraded } from '../../support/moving.ts';
 import { downgradedOne } from '../../support/planning.ts';
-import { toldSteps, toldWords } from '../../support/told.ts';
+import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
 const PLANS: Readonly<Record<string, () => Planned>> = {
   'one is brought up': align(() => downgradedOne()),
@@ -138,10 +138,5 @@ const PLANS: Readonly<Record<string, () => Planned>> = {
 };
 
 test('the steps that bring members to one build', async () => {
-  await expect(toldSteps(PLANS)).toMatchFileSnapshot('texts/move-steps.txt');
-});
-
-test('what a person is told before members are brought to one build', async () => {
-  const others = Object.entries(PLANS).filter(([name]) => !/voter|by the revision/.test(name));
-  await expect(toldWords(Object.fromEntries(others))).toMatchFileSnapshot('texts/move-words.txt');
+  await expectPlannerGolden('move-steps', PLANS);
 });

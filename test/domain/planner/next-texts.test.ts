@@ -9,7 +9,7 @@ import { align, clusterOf, type Each } from '../../support/moving.ts';
 import { UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, plan, putBackWhileServing } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { told } from '../../support/told.ts';
+import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
 const FULL = { disk: { databaseBytes: 10, freeBytes: 30 } };
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
@@ -20,58 +20,52 @@ const latent = (each: Each = {}) =>
 
 test('what is said where several things are in the way', async () => {
   const unread = { facts: { settings: null } };
-  await expect(
-    told({
-      'rows of servers are wrong, and there is no room': align(() => latent({ m1: { build: '5.21.3', facts: FULL } })),
-      'rows of servers are wrong, of two counts': align(() =>
+  await expectPlannerGolden('next', {
+    'rows of servers are wrong, and there is no room': align(() => latent({ m1: { build: '5.21.3', facts: FULL } })),
+    'rows of servers are wrong, of two counts': align(() =>
+      clusterOf({ build: '5.21.3', facts: FULL }, { m3: { build: '5.21.2' } }, { rows: { m1: 387, m2: 382, m3: 402 } }),
+    ),
+    'a server runs what it no longer has installed': align(() =>
+      clusterOf(
+        { build: '5.21.3' },
+        { m1: { build: '5.21.2', runs: '5.21.3' }, m3: { build: '5.21.2' } },
+        { rows: { m1: 402, m2: 402, m3: 387 } },
+      ),
+    ),
+    'healing is on, and no server could read it': align(() =>
+      downgradedOne({ m1: unread, m2: unread, m3: { facts: HEALING } }),
+    ),
+    'healing is on, and one waits for an upgrade': align(() =>
+      clusterOf({ build: '5.21.2', facts: HEALING }, { m1: { build: '5.21.3', daemon: 'waiting' } }),
+    ),
+    'nothing to patch where all serve': () => plan(clusterOf({ build: '5.21.2' }), { strategy: 'stop-patch-start' }),
+    'rows of two counts, where one serves': () =>
+      plan(
         clusterOf(
-          { build: '5.21.3', facts: FULL },
-          { m3: { build: '5.21.2' } },
-          { rows: { m1: 387, m2: 382, m3: 402 } },
+          { build: '5.21.2', daemon: 'crash-looping' },
+          { m1: { daemon: 'serving' } },
+          { rows: { m2: 402, m3: 433 } },
         ),
+        {
+          strategy: 'patch-in-place',
+        },
       ),
-      'a server runs what it no longer has installed': align(() =>
+    'a snap that cannot stop a waiting daemon, where all wait': () =>
+      plan(clusterOf({ build: '5.21.2', daemon: 'waiting', facts: { stopKnowsCrashed: false } }, {}, { rows: 402 }), {
+        strategy: 'stop-patch-start',
+      }),
+    'instances stop, unsaid, and the table is no live one': () =>
+      plan(
         clusterOf(
-          { build: '5.21.3' },
-          { m1: { build: '5.21.2', runs: '5.21.3' }, m3: { build: '5.21.2' } },
-          { rows: { m1: 402, m2: 402, m3: 387 } },
+          { build: '5.21.2', daemon: 'crash-looping' },
+          { m1: { daemon: 'serving', facts: { instances: { running: [{ pid: 7, name: 'c7' }] } } } },
+          { rows: { m2: 402, m3: 402 }, source: 'disk' },
         ),
+        { strategy: 'stop-patch-start', instances: 'stop' },
       ),
-      'healing is on, and no server could read it': align(() =>
-        downgradedOne({ m1: unread, m2: unread, m3: { facts: HEALING } }),
-      ),
-      'healing is on, and one waits for an upgrade': align(() =>
-        clusterOf({ build: '5.21.2', facts: HEALING }, { m1: { build: '5.21.3', daemon: 'waiting' } }),
-      ),
-      'nothing to patch where all serve': () => plan(clusterOf({ build: '5.21.2' }), { strategy: 'stop-patch-start' }),
-      'rows of two counts, where one serves': () =>
-        plan(
-          clusterOf(
-            { build: '5.21.2', daemon: 'crash-looping' },
-            { m1: { daemon: 'serving' } },
-            { rows: { m2: 402, m3: 433 } },
-          ),
-          {
-            strategy: 'patch-in-place',
-          },
-        ),
-      'a snap that cannot stop a waiting daemon, where all wait': () =>
-        plan(clusterOf({ build: '5.21.2', daemon: 'waiting', facts: { stopKnowsCrashed: false } }, {}, { rows: 402 }), {
-          strategy: 'stop-patch-start',
-        }),
-      'instances stop, unsaid, and the table is no live one': () =>
-        plan(
-          clusterOf(
-            { build: '5.21.2', daemon: 'crash-looping' },
-            { m1: { daemon: 'serving', facts: { instances: { running: [{ pid: 7, name: 'c7' }] } } } },
-            { rows: { m2: 402, m3: 402 }, source: 'disk' },
-          ),
-          { strategy: 'stop-patch-start', instances: 'stop' },
-        ),
-      'full disks below wrong rows, one serves': () =>
-        plan(putBackWhileServing({ m1: { facts: FULL } }), { strategy: 'patch-in-place' }),
-    }),
-  ).toMatchFileSnapshot('texts/next.txt');
+    'full disks below wrong rows, one serves': () =>
+      plan(putBackWhileServing({ m1: { facts: FULL } }), { strategy: 'patch-in-place' }),
+  });
 });
 
 describe('what an end is held against', () => {

@@ -1,0 +1,25 @@
+/** Golden files for a group of named planner inputs. See `golden.ts` for the format. */
+import { expect } from 'vitest';
+import { SCENARIOS } from '../domain/goldens/scenarios/index.ts';
+import { answerGolden, formatWording, joinGoldens, type Message, scenarioGolden, withHeading } from './golden.ts';
+import type { Told } from './planning.ts';
+
+let scenarioMessages: readonly Message[] | undefined;
+
+/** Checks `decisions/NAME.txt`, and `wording/NAME.txt` for the messages that no scenario produces. */
+export async function expectPlannerGolden(name: string, cases: Readonly<Record<string, () => Told>>): Promise<void> {
+  const { decisions, messages } = joinGoldens(
+    Object.entries(cases).map(([label, make]) => {
+      const golden = answerGolden(make().raw);
+      // The scenarios cover the alternatives.
+      return withHeading(label, {
+        decisions: golden.decisions.filter((line) => !/^(?:or|not) /.test(line)),
+        messages: golden.messages.filter(([key]) => !key.startsWith('alternative ')),
+      });
+    }),
+  );
+  await expect(decisions.join('\n')).toMatchFileSnapshot(`decisions/${name}.txt`);
+  scenarioMessages ??= SCENARIOS.flatMap((scenario) => scenarioGolden(scenario).messages);
+  const wording = formatWording(messages, scenarioMessages);
+  if (wording !== '') await expect(wording).toMatchFileSnapshot(`wording/${name}.txt`);
+}
