@@ -1,6 +1,6 @@
 /** Stop a run after the step that is under way, or the staging of an upgrade. */
-import { requireCluster } from '../src/app/call/clusters.ts';
-import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { requireCluster } from '../src/app/context/clusters.ts';
+import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { abort as abortRun } from '../src/app/run/control.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
 import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/app/upgrade/preparations.ts';

@@ -1,6 +1,6 @@
 /** Approve a run that waits for it; the same as its button. */
 import { approve as approveRun } from '../src/app/run/decide.ts';
-import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const approve = defineCommand({

@@ -1,6 +1,6 @@
 /** Before a change: would moving to that version strand the cluster? */
-import { checkBeforeMove } from '../src/app/look/before-move.ts';
-import { defineCommand, requiredArgument, requiredOption } from '../src/app/call/registry.ts';
+import { checkBeforeMove } from '../src/app/status/before-move.ts';
+import { defineCommand, requiredArgument, requiredOption } from '../src/app/parser/command-definition.ts';
 
 export const check = defineCommand({
   name: 'check',

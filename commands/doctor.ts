@@ -1,6 +1,6 @@
 /** Does everything that Lockstep needs work? */
-import { doctor as examineAll } from '../src/app/look/doctor.ts';
-import { defineCommand } from '../src/app/call/registry.ts';
+import { doctor as examineAll } from '../src/app/status/doctor.ts';
+import { defineCommand } from '../src/app/parser/command-definition.ts';
 
 export const doctor = defineCommand({
   name: 'doctor',

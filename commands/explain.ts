@@ -1,6 +1,6 @@
 /** The long answer: cause, evidence, what happens on the next restart, what to do. */
-import { argument, defineCommand } from '../src/app/call/registry.ts';
-import { explain as explainClusters } from '../src/app/look/status.ts';
+import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
+import { explain as explainClusters } from '../src/app/status/status.ts';
 
 export const explain = defineCommand({
   name: 'explain',

@@ -1,6 +1,6 @@
 /** What one can type, generated from the definitions. */
-import { help as showHelp } from '../src/app/line/help.ts';
-import { argument, defineCommand } from '../src/app/call/registry.ts';
+import { help as showHelp } from '../src/app/parser/help.ts';
+import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 
 export const help = defineCommand({
   name: 'help',

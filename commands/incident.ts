@@ -1,7 +1,7 @@
 /** Incidents: open, take, close and annotate one, or list them. */
-import { requireCluster } from '../src/app/call/clusters.ts';
+import { requireCluster } from '../src/app/context/clusters.ts';
 import { handleIncident } from '../src/app/incident/incident-command.ts';
-import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/call/registry.ts';
+import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';
 
 export const incident = defineCommand({

@@ -1,5 +1,5 @@
 /** The sub-commands, in the order in which help shows them. */
-import type { Command } from '../src/app/call/registry.ts';
+import type { Command } from '../src/app/parser/command-definition.ts';
 import { abort } from './abort.ts';
 import { approve } from './approve.ts';
 import { check } from './check.ts';

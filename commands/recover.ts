@@ -1,9 +1,9 @@
 /** Draft a recovery: a fresh look, a plan or a refusal, and an approval card. */
-import { requireCluster } from '../src/app/call/clusters.ts';
+import { requireCluster } from '../src/app/context/clusters.ts';
 import { recover as draftRecovery } from '../src/app/run/recover.ts';
 import { WINDOW } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade.ts';
-import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
+import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { STRATEGIES } from '../src/domain/strategies/index.ts';
 
 export const recover = defineCommand({

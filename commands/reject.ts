@@ -1,6 +1,6 @@
 /** Reject a run that waits for approval; the same as its button. */
 import { reject as rejectRun } from '../src/app/run/decide.ts';
-import { argument, defineCommand, restOfLine } from '../src/app/call/registry.ts';
+import { argument, defineCommand, restOfLine } from '../src/app/parser/command-definition.ts';
 import { chooseRunWithWords } from '../src/app/run/run-choice.ts';
 
 export const reject = defineCommand({

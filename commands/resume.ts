@@ -1,6 +1,6 @@
 /** A person's verdict on a paused run. */
 import { resume as resumeRun } from '../src/app/run/control.ts';
-import { argument, defineCommand, requiredArgument } from '../src/app/call/registry.ts';
+import { argument, defineCommand, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
 
 export const resume = defineCommand({

@@ -1,5 +1,5 @@
 /** The runs, or one of them in full. */
-import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showRuns, showRunText } from '../src/app/run/runs.ts';
 
 export const runs = defineCommand({

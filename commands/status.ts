@@ -1,6 +1,6 @@
 /** How clusters stand: one card each, and an explanation in its thread when one is out of step. */
-import { argument, defineCommand, option } from '../src/app/call/registry.ts';
-import { showStatus } from '../src/app/look/status.ts';
+import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
+import { showStatus } from '../src/app/status/status.ts';
 
 export const status = defineCommand({
   name: 'status',

@@ -1,5 +1,5 @@
 /** What is on record. */
-import { argument, defineCommand, option } from '../src/app/call/registry.ts';
+import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showTimeline } from '../src/app/timeline/timeline.ts';
 
 export const timeline = defineCommand({

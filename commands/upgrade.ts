@@ -1,6 +1,6 @@
 /** Bring every member to another LXD: the snap laid ready everywhere first, then an approval, then all of them in one act. */
-import { requireCluster } from '../src/app/call/clusters.ts';
-import { defineCommand, option, requiredArgument } from '../src/app/call/registry.ts';
+import { requireCluster } from '../src/app/context/clusters.ts';
+import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { WINDOW } from '../src/app/run/start-time.ts';
 import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
 

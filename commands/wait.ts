@@ -1,6 +1,6 @@
 /** Wait for a run's end. */
 import { wait as waitFor } from '../src/app/run/control.ts';
-import { argument, defineCommand } from '../src/app/call/registry.ts';
+import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 import { chooseRunToWaitFor } from '../src/app/run/run-choice.ts';
 
 export const wait = defineCommand({

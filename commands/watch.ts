@@ -1,6 +1,6 @@
 /** The background watch: what is watched, on, off, and silence with an end. */
-import { requireCluster } from '../src/app/call/clusters.ts';
-import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/call/registry.ts';
+import { requireCluster } from '../src/app/context/clusters.ts';
+import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { handleWatch } from '../src/app/watch/command.ts';
 
 export const watch = defineCommand({

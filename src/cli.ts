@@ -5,7 +5,7 @@
  */
 import { complain, tell, USAGE_EXIT } from './cli/complain.ts';
 import { readVersion } from './cli/version.ts';
-import { crashLines } from './words/cli/crash.ts';
+import { crashLines } from './messages/cli/crash.ts';
 
 type Run = (args: readonly string[]) => Promise<number>;
 
@@ -51,13 +51,13 @@ async function help(word: string | undefined, exitCode = 0): Promise<number> {
 }
 
 async function unknownCommand(word: string): Promise<number> {
-  const { ARGUMENT_FAULTS } = await import('./words/cli/arguments.ts');
+  const { ARGUMENT_FAULTS } = await import('./messages/cli/arguments.ts');
   const { COMMANDS: typed } = await import('../commands/index.ts');
   if (typed.some(({ name }) => name === word)) {
     const { commandLine } = await import('./cli/installation.ts');
     return complain(ARGUMENT_FAULTS.typedInChat(word, commandLine('console')));
   }
-  const { suggest } = await import('./app/line/suggest.ts');
+  const { suggest } = await import('./app/parser/suggest.ts');
   return complain(ARGUMENT_FAULTS.noCommand(word, suggest(word, [...Object.keys(COMMANDS), 'help'])));
 }
 

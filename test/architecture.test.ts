@@ -59,27 +59,39 @@ function importedRooms(file: SourceFile): readonly { readonly room: string; read
 /** The table of the design, row by row. A room that is missing here is refused. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
-  lxd: ['lxd', 'domain', 'words'],
+  lxd: ['lxd', 'domain', 'messages'],
   ports: ['ports', 'domain', 'chat'],
-  words: ['words', 'domain'],
-  chat: ['chat', 'domain', 'words'],
-  report: ['report', 'domain', 'words'],
-  probe: ['probe', 'domain', 'lxd', 'ports', 'words'],
-  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'words'],
-  app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report', 'words'],
+  messages: ['messages', 'domain'],
+  chat: ['chat', 'domain', 'messages'],
+  report: ['report', 'domain', 'messages'],
+  probe: ['probe', 'domain', 'lxd', 'ports', 'messages'],
+  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'messages'],
+  outbox: ['outbox', 'domain', 'ports', 'messages'],
+  app: ['app', 'domain', 'lxd', 'ports', 'probe', 'engine', 'chat', 'report', 'messages'],
   commands: ['commands', 'app', 'chat', 'domain'],
-  rehearsal: ['rehearsal', 'ports', 'domain', 'lxd', 'adapters/sqlite'],
-  config: ['config', 'domain', 'words'],
+  simulator: ['simulator', 'ports', 'domain', 'lxd', 'adapters/sqlite'],
+  config: ['config', 'domain', 'messages'],
 };
 
 /** The rooms of `app`: each knows only those before it. */
-const APP_ROOMS = ['call', 'line', 'look', 'incident', 'run', 'upgrade', 'timeline', 'watch', 'door'];
+const APP_ROOMS = [
+  'context',
+  'parser',
+  'status',
+  'incident',
+  'staging',
+  'run',
+  'upgrade',
+  'timeline',
+  'watch',
+  'inbound',
+];
 
-const ADAPTERS_MAY = ['ports', 'domain', 'lxd', 'chat', 'app', 'words'];
+const ADAPTERS_MAY = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages'];
 /** What the chat platforms share. */
-const KIT = 'adapters/kit';
+const KIT = 'adapters/chat-common';
 const KIT_FOR = ['adapters/slack', 'adapters/discord'];
-const COMPOSITION = ['main', 'cli'];
+const COMPOSITION = ['bootstrap', 'cli'];
 
 function allowedFor(room: string): readonly string[] | 'everything' {
   if (COMPOSITION.includes(room)) return 'everything';
@@ -92,32 +104,30 @@ const SDK_ROOMS: Readonly<Record<string, readonly string[]>> = {
   '@slack/': ['adapters/slack'],
   'discord.js': ['adapters/discord'],
   'node-ssh': ['adapters/ssh'],
-  ssh2: ['adapters/ssh', 'rehearsal'],
+  ssh2: ['adapters/ssh', 'simulator'],
   'better-sqlite3': ['adapters/sqlite'],
   pino: ['adapters/system'],
   yaml: ['config'],
   'prom-client': ['adapters/metrics'],
-  '@resvg/': ['adapters/picture'],
-  'dejavu-fonts-ttf': ['adapters/picture'],
+  '@resvg/': ['adapters/image'],
+  'dejavu-fonts-ttf': ['adapters/image'],
 };
 
 const NONDETERMINISM =
   /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b|\bAbortSignal\.timeout\b|\brandomUUID\b|\brandomBytes\b|\bMath\.random\b|\bprocess\.hrtime\b/;
 
-/** Sentences are made in `src/words` and nowhere else. Text that nobody reads as one, by file or folder, and why it is there. */
+/** Sentences are made in `src/messages` and nowhere else. Text that nobody reads as one, by file or folder, and why it is there. */
 const NO_SENTENCES: Readonly<Record<string, string>> = {
-  'src/words/': 'they are made here',
-  'src/lxd/script/': 'what the shell of a member runs',
-  'src/lxd/texts/': 'what the shell of a member runs',
-  'src/lxd/verbs/': 'what the shell of a member runs',
-  'src/lxd/probe-script.ts': 'what the shell of a member runs',
-  'src/lxd/offer-script.ts': 'what the shell of a member runs',
+  'src/messages/': 'they are made here',
+  'src/lxd/probe/': 'what the shell of a member runs',
+  'src/lxd/shell/': 'what the shell of a member runs',
+  'src/lxd/steps/': 'what the shell of a member runs',
   'src/lxd/staging.ts': 'what the shell of a member runs',
   'src/lxd/sessions.ts': 'what the shell of a member runs',
   'src/lxd/member-commands.ts': 'names of commands',
   'src/lxd/parse/sudo.ts': 'what sudo says',
-  'src/domain/diagnose/contradictions.ts': 'a line of the log of LXD',
-  'src/domain/incident/moment.ts': 'a regular expression',
+  'src/domain/diagnosis/contradictions.ts': 'a line of the log of LXD',
+  'src/domain/time/parse-time.ts': 'a regular expression',
   'src/adapters/metrics/registry.ts': 'the help of a metric, beside its name',
   'src/adapters/ssh/connection.ts': 'what ssh2 says of a failure',
   'src/adapters/ssh/host-keys.ts': 'what ssh2 says of a failure',
@@ -125,7 +135,7 @@ const NO_SENTENCES: Readonly<Record<string, string>> = {
   'src/adapters/discord/permissions.ts': 'what Discord calls its permissions',
   'src/report/html-page.ts': 'a style sheet and a script',
   'src/report/schema.ts': 'the published JSON Schema, each description beside its field',
-  'src/rehearsal/': 'it imitates what LXD and snapd say',
+  'src/simulator/': 'it imitates what LXD and snapd say',
 };
 
 describe('rules of direction', () => {
@@ -182,9 +192,9 @@ describe('rules of direction', () => {
   });
 
   test('a rehearsal shares neither diagnosis, planner nor parsers with what it tests', () => {
-    const wrong = SOURCES.filter((file) => roomOf(file.path) === 'rehearsal').flatMap((file) =>
+    const wrong = SOURCES.filter((file) => roomOf(file.path) === 'simulator').flatMap((file) =>
       importedRooms(file)
-        .filter(({ path }) => /src\/(domain\/(diagnose|planner|strategies)|lxd\/parse)\b/.test(path))
+        .filter(({ path }) => /src\/(domain\/(diagnosis|planner|strategies)|lxd\/parse)\b/.test(path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
     expect(wrong).toEqual([]);
@@ -232,12 +242,15 @@ describe('rules of direction', () => {
         .map(({ path }) => path)
         .toSorted();
     expect(using(/\bto: 'running'/)).toEqual(['src/engine/journal.ts']);
-    expect(using(/\.enterRunning\(/)).toEqual(['src/engine/admission.ts']);
-    expect(using(/\b(?:acquireLease|grantLease)\b/)).toEqual(['src/engine/admission.ts', 'src/engine/lease.ts']);
-    expect(using(/\bmarkers\.take\(|\blease\.until = /)).toEqual(['src/engine/lease.ts']);
+    expect(using(/\.enterRunning\(/)).toEqual(['src/engine/admission/admit.ts']);
+    expect(using(/\b(?:acquireLease|grantLease)\b/)).toEqual([
+      'src/engine/admission/admit.ts',
+      'src/engine/lease/run-lease.ts',
+    ]);
+    expect(using(/\bmarkers\.take\(|\blease\.until = /)).toEqual(['src/engine/lease/run-lease.ts']);
     // `recordIntent` refuses without a lease, and `step.ts` sends nothing without it.
-    expect(using(/\bsendStep\(/)).toEqual(['src/engine/send.ts', 'src/engine/step.ts']);
-    expect(using(/\bsendCleanup\(/)).toEqual(['src/engine/clean-up.ts', 'src/engine/send.ts']);
+    expect(using(/\bsendStep\(/)).toEqual(['src/engine/execution/execute-step.ts', 'src/engine/send.ts']);
+    expect(using(/\bsendCleanup\(/)).toEqual(['src/engine/completion/clean-up.ts', 'src/engine/send.ts']);
   });
 
   test('domain is synchronous', () => {
@@ -256,14 +269,14 @@ describe('rules of direction', () => {
 
   test('clock, randomness and timers come from the ports', () => {
     const free = (room: string): boolean =>
-      room.startsWith('adapters/') || room === 'rehearsal' || COMPOSITION.includes(room);
+      room.startsWith('adapters/') || room === 'simulator' || COMPOSITION.includes(room);
     const wrong = SOURCES.filter((file) => !free(roomOf(file.path)) && NONDETERMINISM.test(file.text));
     expect(wrong.map((file) => file.path)).toEqual([]);
   });
 
   test('only cli imports main', () => {
     const wrong = SOURCES.filter(
-      (file) => roomOf(file.path) !== 'cli' && importedRooms(file).some(({ path }) => path === 'src/main.ts'),
+      (file) => roomOf(file.path) !== 'cli' && importedRooms(file).some(({ path }) => path === 'src/bootstrap.ts'),
     );
     expect(wrong.map((file) => file.path)).toEqual([]);
   });

@@ -7,7 +7,7 @@ import { describeMissingPrograms } from './support/programs.ts';
 import { SummaryReporter } from './support/reporter.ts';
 
 /** Files that start rehearsal clusters. They come first, since a long one at the end would keep a single core busy. */
-const CLUSTERS = /\/test\/(?:e2e\/|rehearsal\/contract-looks\.|docs\/commands\.)/;
+const CLUSTERS = /\/test\/(?:e2e\/|simulator\/contract-looks\.|docs\/commands\.)/;
 
 class ClustersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

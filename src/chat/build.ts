@@ -3,7 +3,7 @@
  * by whoever renders it.
  */
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
-import { type Phrase, piecesOf } from '../domain/base/phrase.ts';
+import { type Phrase, piecesOf } from '../domain/common/rich-text.ts';
 
 export type Part = string | Inline;
 

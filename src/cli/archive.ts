@@ -1,19 +1,19 @@
 /** `lockstep archive FILE`: proves what was taken out of the timeline, lists it, and shows it like `timeline` shows what is still there. */
 import { readArchive, type Archive } from '../adapters/sqlite/archive-file.ts';
 import { createClock } from '../adapters/system/clock.ts';
-import { suggest } from '../app/line/suggest.ts';
+import { suggest } from '../app/parser/suggest.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { renderReport, TEXT_FORMATS, type TextFormat } from '../report/formats.ts';
 import { createSubject, type SubjectInput } from '../domain/timeline/subject.ts';
-import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
+import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
 import {
   archiveLines,
   badArchiveWords,
   emptyArchiveWords,
   notInArchive,
   unverifiedRunsWords,
-} from '../words/cli/records.ts';
+} from '../messages/cli/records.ts';
 import { complain, tell } from './complain.ts';
 import { parseOptions } from './options.ts';
 import { readVersion } from './version.ts';

@@ -23,8 +23,8 @@ import {
   helpHintWords,
   lostAnswersAdvice,
   serviceEndedWords,
-} from '../words/cli/console.ts';
-import { notRunning, serviceHereWords } from '../words/cli/service.ts';
+} from '../messages/cli/console.ts';
+import { notRunning, serviceHereWords } from '../messages/cli/service.ts';
 import { complain, tell } from './complain.ts';
 import { findDataDir, type SetupOptions } from './open.ts';
 import { commandLine } from './installation.ts';

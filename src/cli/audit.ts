@@ -1,16 +1,16 @@
 /** `lockstep audit verify`: reads the whole chain, also while another process works on the data directory. */
-import { assertNever } from '../domain/base/assert-never.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
 import { judgeArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
 import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
 import { dataFiles } from '../adapters/sqlite/data-files.ts';
-import type { Problem } from '../domain/base/problem.ts';
-import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
-import { shellUsageOf } from '../words/cli/manual.ts';
-import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } from '../words/cli/records.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
+import { shellUsageOf } from '../messages/cli/manual.ts';
+import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } from '../messages/cli/records.ts';
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
-import { phraseText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/common/rich-text.ts';
 import { dirname } from 'node:path';
 import { corruptProblem } from '../adapters/sqlite/sqlite-problem.ts';
 

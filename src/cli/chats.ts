@@ -3,14 +3,14 @@
  * platform that hangs is bounded here, so that it holds up nothing else.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import type { DoctorCheck } from '../app/call/deps.ts';
-import type { ChatAdapter } from '../app/door/surface.ts';
+import type { DoctorCheck } from '../app/context/deps.ts';
+import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import type { Config } from '../config/load.ts';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
-import { goThrough } from '../adapters/kit/proxy.ts';
+import { goThrough } from '../adapters/chat-common/proxy.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
-import { silentChatWords } from '../words/cli/service.ts';
+import { silentChatWords } from '../messages/cli/service.ts';
 
 /** Other servers than the platforms' own, for tests. */
 export interface Endpoints {

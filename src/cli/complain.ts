@@ -1,7 +1,7 @@
 /** What goes wrong before anything starts: one sentence and the next step on standard error, and exit code 2. */
 import { visibleLine } from '../chat/visible.ts';
-import type { Problem } from '../domain/base/problem.ts';
-import { phraseText } from '../domain/base/phrase.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { phraseText } from '../domain/common/rich-text.ts';
 
 export const USAGE_EXIT = 2;
 

@@ -12,9 +12,9 @@ import type { Style } from '../adapters/console/style.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { osUser } from '../adapters/system/os-user.ts';
 import { wrap } from '../adapters/console/columns.ts';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import type { Data } from '../domain/data.ts';
-import type { Lockstep } from '../main.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { Data } from '../domain/json-output.ts';
+import type { Lockstep } from '../bootstrap.ts';
 import type { ChatPort, Rendered } from '../ports/chat.ts';
 import {
   CHAPTERS,
@@ -25,7 +25,7 @@ import {
   tourFailed,
   tourOverWords,
   tryYourselfWords,
-} from '../words/cli/tour.ts';
+} from '../messages/cli/tour.ts';
 import { complain, tell } from './complain.ts';
 import { openLockstep } from './console.ts';
 import { onStage } from './demo-cards.ts';
@@ -47,7 +47,7 @@ export async function demoCommand(args: readonly string[]): Promise<number> {
   if (!base.ok) return base.exitCode;
   const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
   const dir = join(base.setup.dataDir, 'demo', stamp);
-  const { ensureRehearsal, stopRehearsal } = await import('../rehearsal/ensure.ts');
+  const { ensureRehearsal, stopRehearsal } = await import('../simulator/ensure.ts');
   const made = makeDirectory(dir);
   if (!made.ok) return complain(made.error);
   // Whoever ends the tour doesn't leave its cluster behind.

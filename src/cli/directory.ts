@@ -4,9 +4,9 @@
  */
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Problem } from '../domain/base/problem.ts';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import { OPENING_FAULTS } from '../words/cli/console.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import { OPENING_FAULTS } from '../messages/cli/console.ts';
 
 export function makeDirectory(path: string): Result<string, Problem> {
   try {

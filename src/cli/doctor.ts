@@ -3,7 +3,7 @@ import { createConsoleChat } from '../adapters/console/chat.ts';
 import { createOutput } from '../adapters/console/output.ts';
 import { CONSOLE_ADDRESS } from '../adapters/console/session.ts';
 import { createClock } from '../adapters/system/clock.ts';
-import { examine } from '../app/look/doctor.ts';
+import { examine } from '../app/status/doctor.ts';
 import { doctorDetailMessage } from '../chat/views/doctor.ts';
 import { complain } from './complain.ts';
 import { openLockstep } from './console.ts';

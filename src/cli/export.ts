@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileOf, subjectOf } from '../app/timeline/report.ts';
-import { requireClusterName } from '../domain/base/ids.ts';
-import type { Lockstep } from '../main.ts';
+import { requireClusterName } from '../domain/common/ids.ts';
+import type { Lockstep } from '../bootstrap.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
 
 /** Paths of what was written. A picture that could not be drawn is left out. */

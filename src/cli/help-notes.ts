@@ -1,5 +1,5 @@
 /** The lines at the end of the help: which clusters there are, and that a rehearsal is one. */
-import { clustersNote, rehearsalNote } from '../words/cli/console.ts';
+import { clustersNote, rehearsalNote } from '../messages/cli/console.ts';
 import type { Setup } from './open.ts';
 
 export function helpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {

@@ -1,10 +1,10 @@
 /** What `doctor` can check without a member: configuration, data directory and its disk, the database and its chain. */
 import { statfs } from 'node:fs/promises';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
-import type { DoctorCheck } from '../app/call/deps.ts';
-import { damagedTimelineWords, littleRoomWords } from '../words/answers/doctor.ts';
+import type { DoctorCheck } from '../app/context/deps.ts';
+import { damagedTimelineWords, littleRoomWords } from '../messages/answers/doctor.ts';
 import type { Setup } from './open.ts';
-import { phraseText } from '../domain/base/phrase.ts';
+import { phraseText } from '../domain/common/rich-text.ts';
 
 const DISK_WARN_BYTES = 1024 ** 3;
 const DISK_FAIL_BYTES = 64 * 1024 ** 2;

@@ -5,8 +5,8 @@
 import { join, resolve } from 'node:path';
 import { formatConfigProblems } from '../config/problem.ts';
 import { loadConfig, type Config } from '../config/load.ts';
-import { suggest } from '../app/line/suggest.ts';
-import { OPENING_FAULTS, putRightWords, simulationWords } from '../words/cli/console.ts';
+import { suggest } from '../app/parser/suggest.ts';
+import { OPENING_FAULTS, putRightWords, simulationWords } from '../messages/cli/console.ts';
 import { complain, tell, USAGE_EXIT } from './complain.ts';
 import { makeDirectory } from './directory.ts';
 import { commandLine, placeFiles } from './installation.ts';
@@ -92,7 +92,7 @@ export function findDataDir(data: string | undefined): string | null {
 async function openRehearsal({ data, scenario, fresh }: SetupOptions): Promise<Opened> {
   const base = openWithoutClusters(data);
   if (!base.ok) return base;
-  const { SCENARIOS, DEFAULT_SCENARIO } = await import('../rehearsal/scenarios.ts');
+  const { SCENARIOS, DEFAULT_SCENARIO } = await import('../simulator/scenarios.ts');
   const name = scenario ?? DEFAULT_SCENARIO;
   const names = SCENARIOS.map((each) => each.name);
   if (!names.includes(name)) return failed(unknownScenario(name, names));
@@ -160,7 +160,7 @@ interface Start {
 
 async function startRehearsal({ dir, scenario, fresh }: Start): Promise<Ready> {
   try {
-    const { ensureRehearsal, stopRehearsal } = await import('../rehearsal/ensure.ts');
+    const { ensureRehearsal, stopRehearsal } = await import('../simulator/ensure.ts');
     if (fresh) await stopRehearsal(dir);
     const info = await ensureRehearsal({ dir, scenario, fresh });
     return { ok: true, config: info.config, scenario: info.scenario };

@@ -1,10 +1,10 @@
 /** `node:util` parseArgs as a result: an unknown or incomplete option is an answer with the nearest name, not a throw. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { findOption, readOptionWord } from '../app/line/option-word.ts';
-import { suggest } from '../app/line/suggest.ts';
-import type { Problem } from '../domain/base/problem.ts';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import { ARGUMENT_FAULTS } from '../words/cli/arguments.ts';
+import { findOption, readOptionWord } from '../app/parser/option-word.ts';
+import { suggest } from '../app/parser/suggest.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
 
 export type OptionTypes = Readonly<Record<string, 'string' | 'boolean'>>;
 

@@ -1,10 +1,17 @@
 /** `lockstep register`: puts the commands into Discord, only when the definitions changed, and says what it did. */
 import { COMMANDS } from '../../commands/index.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
-import { goThrough } from '../adapters/kit/proxy.ts';
+import { goThrough } from '../adapters/chat-common/proxy.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Tokens } from '../config/tokens.ts';
-import { clearedWords, correctThenWords, noScope, noToken, ownScope, registeredWords } from '../words/cli/discord.ts';
+import {
+  clearedWords,
+  correctThenWords,
+  noScope,
+  noToken,
+  ownScope,
+  registeredWords,
+} from '../messages/cli/discord.ts';
 import { complain, tell } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptionsAlone } from './options.ts';

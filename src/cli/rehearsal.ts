@@ -1,6 +1,6 @@
 /** `lockstep rehearsal`: a rehearsal cluster in a process of its own, until a signal, `stopRehearsal`, or nobody uses it. */
-import { findScenario, SCENARIOS } from '../rehearsal/scenarios.ts';
-import { REHEARSAL_FAULTS, rehearsalRunsWords } from '../words/cli/console.ts';
+import { findScenario, SCENARIOS } from '../simulator/scenarios.ts';
+import { REHEARSAL_FAULTS, rehearsalRunsWords } from '../messages/cli/console.ts';
 import { complain } from './complain.ts';
 import { unknownScenario } from './open.ts';
 import { parseOptionsAlone } from './options.ts';
@@ -29,7 +29,7 @@ export async function rehearsalCommand(args: readonly string[]): Promise<number>
     return complain(REHEARSAL_FAULTS.series(series));
   }
   const stop = onSignals({ interrupts: true });
-  const { runRehearsal } = await import('../rehearsal/run.ts');
+  const { runRehearsal } = await import('../simulator/run.ts');
   try {
     const rehearsal = await runRehearsal({ scenario, dir, fresh, series });
     process.stdout.write(`${rehearsalRunsWords(scenario, rehearsal.config)}\n`);

@@ -2,8 +2,8 @@
 import { findHolder } from '../adapters/sqlite/directory-lock.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { visibleLine } from '../chat/visible.ts';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import { type ReloadFault, reloadFault } from '../words/cli/service.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import { type ReloadFault, reloadFault } from '../messages/cli/service.ts';
 import { complain, tell, USAGE_EXIT } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptionsAlone } from './options.ts';

@@ -4,11 +4,11 @@
  */
 import type { Config } from '../config/load.ts';
 import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import type { Result } from '../domain/base/result.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { Result } from '../domain/common/result.ts';
 import { isAppointed, isAtWork } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
-import { clusterInUse, type Later, notReloadedWords, reloadedLines } from '../words/cli/service.ts';
+import { clusterInUse, type Later, notReloadedWords, reloadedLines } from '../messages/cli/service.ts';
 import { placeFiles } from './installation.ts';
 
 export interface ReloadParts {

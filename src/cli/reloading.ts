@@ -3,9 +3,9 @@
  * output, the note beside the data, the metrics.
  */
 import type { Config } from '../config/load.ts';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { Log } from '../ports/system.ts';
-import { notReloadedWords, scheduleCancelledWords } from '../words/cli/service.ts';
+import { notReloadedWords, scheduleCancelledWords } from '../messages/cli/service.ts';
 import { reload, type Reloaded, type ReloadParts } from './reload.ts';
 import { writeReloadNote } from './reload-note.ts';
 import type { Service } from './service.ts';

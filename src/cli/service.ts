@@ -3,32 +3,32 @@
  * and the work that comes with the clock. A platform that is down stops neither another one nor a run.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { createReception } from '../adapters/console/reception.ts';
+import { createReception } from '../adapters/console/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
 import { osUser } from '../adapters/system/os-user.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { createSurface } from '../app/door/create-surface.ts';
-import type { DoctorCheck } from '../app/call/deps.ts';
-import type { ChatAdapter, Started, Surface } from '../app/door/surface.ts';
-import { tidyStaged } from '../app/run/staged.ts';
+import { createSurface } from '../app/inbound/create-chat-api.ts';
+import type { DoctorCheck } from '../app/context/deps.ts';
+import type { ChatAdapter, Started, Surface } from '../app/inbound/chat-api.ts';
+import { tidyStaged } from '../app/staging/cleanup.ts';
 import { watchApprovals } from '../app/run/waiting.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { absentMessage } from '../chat/views/absent.ts';
-import { platformName } from '../words/cards/answers.ts';
+import { platformName } from '../messages/cards/answers.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
 import { KEEP_ALL, type KeepPolicy } from '../config/clusters-schema.ts';
-import type { Problem } from '../domain/base/problem.ts';
-import { ok, type Result } from '../domain/base/result.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { ok, type Result } from '../domain/common/result.ts';
 import type { Run } from '../domain/run/run.ts';
-import { createLockstep, type Lockstep } from '../main.ts';
+import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import type { Log, Timers } from '../ports/system.ts';
-import { chatWords } from '../words/cli/service.ts';
+import { chatWords } from '../messages/cli/service.ts';
 import { checkChats, loadChats, stopChats, type Access, type Endpoints } from './chats.ts';
-import { keep } from './keeping.ts';
-import type { Observed } from './observed.ts';
+import { keep } from './retention.ts';
+import type { Observed } from './monitoring.ts';
 import { CHATS } from '../domain/policy/person.ts';
 
 export interface ServiceOptions {

@@ -5,14 +5,14 @@ import { createTimers } from '../adapters/system/timers.ts';
 import { visibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
 import { readSupervisor } from '../config/supervisor.ts';
-import type { ProblemCode } from '../domain/base/problem.ts';
+import type { ProblemCode } from '../domain/common/problem.ts';
 import type { Log } from '../ports/system.ts';
-import { endingWords, noChat, startingWords, strandedAdvice } from '../words/cli/service.ts';
+import { endingWords, noChat, startingWords, strandedAdvice } from '../messages/cli/service.ts';
 import { complain, tell } from './complain.ts';
 import { helpNotes } from './help-notes.ts';
 import { localChecks } from './local-checks.ts';
 import { loadConfigured, openConfigured, type Setup } from './open.ts';
-import type { Observed } from './observed.ts';
+import type { Observed } from './monitoring.ts';
 import { parseOptionsAlone } from './options.ts';
 import { createReloading } from './reloading.ts';
 import { startService, type Service, type ServiceOptions } from './service.ts';
@@ -100,7 +100,7 @@ async function serve(setup: Setup, { wait, ...places }: StartOptions): Promise<n
 /** Loads the library that counts only where somebody reads what it counted. */
 async function openObserved(at: Config['metrics'], log: Log): Promise<Observed | null> {
   if (at === null) return null;
-  const { observe } = await import('./observed.ts');
+  const { observe } = await import('./monitoring.ts');
   const observed = observe({ ...at, version: readVersion(), clock: createClock(), timers: createTimers(), log });
   void sayWhere(observed, at.host);
   return observed;

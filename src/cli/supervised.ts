@@ -9,7 +9,7 @@ import type { Supervisor } from '../config/supervisor.ts';
 import { OPEN_STATES } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
-import { endingStatus, underWayWords } from '../words/cli/service.ts';
+import { endingStatus, underWayWords } from '../messages/cli/service.ts';
 
 export interface Supervised {
   /** Not ready yet, for a reason that passes by itself. */

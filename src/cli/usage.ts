@@ -1,7 +1,7 @@
 /** The texts of `lockstep help`: every command in a line, one command in full, and all of them for the manual. */
 import { unbroken, wrap } from '../adapters/console/columns.ts';
-import { SCENARIOS } from '../rehearsal/scenarios.ts';
-import { MANUAL, moreHelpWords, OPTIONS, otherCommandsWords, scenariosWords } from '../words/cli/manual.ts';
+import { SCENARIOS } from '../simulator/scenarios.ts';
+import { MANUAL, moreHelpWords, OPTIONS, otherCommandsWords, scenariosWords } from '../messages/cli/manual.ts';
 
 const INDENT = 6;
 /** No line of the manual is wider. */

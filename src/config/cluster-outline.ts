@@ -1,5 +1,5 @@
 /** What is held against the environment of each cluster. It is read from a faulty file too, so that all problems are told at once. */
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import {
   CONSOLE_COUNTS,
   DISCORD_CHANNEL,

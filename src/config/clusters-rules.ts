@@ -2,11 +2,11 @@
  * What a schema does not say of `clusters.yaml`: how its values go together, the files that they name, and warnings. Each rule looks at
  * the values that can be read, whatever is wrong beside them, so that all problems are told at once.
  */
-import { CLUSTER_NAME_PATTERN } from '../domain/base/ids.ts';
+import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/policy/person.ts';
-import { CLUSTER_FAULTS, type Second } from '../words/configuration/clusters.ts';
-import { FILE_FAULTS } from '../words/configuration/files.ts';
-import { emptyKey } from '../words/configuration/yaml.ts';
+import { CLUSTER_FAULTS, type Second } from '../messages/configuration/clusters.ts';
+import { FILE_FAULTS } from '../messages/configuration/files.ts';
+import { emptyKey } from '../messages/configuration/yaml.ts';
 import {
   type Folders,
   HOST,

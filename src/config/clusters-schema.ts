@@ -1,6 +1,6 @@
 /** The format of `clusters.yaml`: every key with its type and its default. What concerns several values is in `clusters-rules.ts`. */
 import { z } from 'zod';
-import { err } from '../domain/base/result.ts';
+import { err } from '../domain/common/result.ts';
 import type {
   ApprovalPolicy,
   BackupPolicy,
@@ -9,8 +9,8 @@ import type {
   Member,
   Roles,
   SshSettings,
-} from '../domain/facts/cluster.ts';
-import { VALUE_FAULTS } from '../words/configuration/values.ts';
+} from '../domain/observation/cluster.ts';
+import { VALUE_FAULTS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import {
   checkJump,

@@ -1,5 +1,5 @@
 /** The nearest of a few known words, so that a slip of the finger is answered with the word that was meant. */
-import { editDistance } from '../domain/base/edit-distance.ts';
+import { editDistance } from '../domain/common/edit-distance.ts';
 
 export function findNearest(word: string, known: readonly string[]): string | undefined {
   const wanted = word.toLowerCase().slice(0, 64);

@@ -3,12 +3,12 @@
  * since a line that it can't read would otherwise swallow the next one. Knows no variable by name.
  */
 import { parseEnv } from 'node:util';
-import type { Place } from '../domain/base/text-file.ts';
+import type { Place } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findOdd } from '../domain/base/shown.ts';
-import type { Advice } from '../words/advice.ts';
-import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
-import { YAML_FAULTS } from '../words/configuration/yaml.ts';
+import { findOdd } from '../domain/common/shown.ts';
+import type { Advice } from '../messages/advice.ts';
+import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
+import { YAML_FAULTS } from '../messages/configuration/yaml.ts';
 
 export interface EnvFile {
   readonly values: ReadonlyMap<string, string>;

@@ -2,7 +2,7 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { membersOf } from './group-members.ts';
-import { readTextFile, type TextFile } from '../domain/base/text-file.ts';
+import { readTextFile, type TextFile } from '../domain/common/text-file.ts';
 
 type FileRead =
   | ({ readonly kind: 'text' } & TextFile)

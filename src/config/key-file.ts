@@ -2,8 +2,8 @@
  * The private key of a cluster, looked at before anything connects: there, readable by us alone, a private key, without a
  * passphrase that nobody could type. Reads the beginning of the file's text and keeps none of it.
  */
-import type { Advice } from '../words/advice.ts';
-import { FILE_FAULTS } from '../words/configuration/files.ts';
+import type { Advice } from '../messages/advice.ts';
+import { FILE_FAULTS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 
 export function findKeyProblem(files: ConfigFiles, path: string): Advice | undefined {

@@ -4,8 +4,8 @@
  */
 import { homedir } from 'node:os';
 import { basename, isAbsolute, resolve } from 'node:path';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import { err, ok, type Result } from '../domain/base/result.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
 import { parseEnvFile } from './env-file.ts';
 import { type ConfigFiles, nodeFiles } from './files.ts';
 import { type MetricsAddress, readMetrics } from './metrics.ts';
@@ -13,9 +13,9 @@ import { defaultDataDir, expandPath } from './paths.ts';
 import { type ConfigProblem, sortProblems } from './problem.ts';
 import { type ReadClusters, readClusters, NO_CLUSTERS } from './read-clusters.ts';
 import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
-import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
-import { type Beside, FILE_FAULTS } from '../words/configuration/files.ts';
-import { VALUE_FAULTS } from '../words/configuration/values.ts';
+import { CLUSTER_FAULTS } from '../messages/configuration/clusters.ts';
+import { type Beside, FILE_FAULTS } from '../messages/configuration/files.ts';
+import { VALUE_FAULTS } from '../messages/configuration/values.ts';
 import { passwordOf, type Proxy, readProxy } from './proxy.ts';
 import type { KeepPolicy } from './clusters-schema.ts';
 import { readTokens, type Tokens, hasChat } from './tokens.ts';

@@ -1,5 +1,5 @@
 /** Where `/metrics`, `/healthz` and `/readyz` are served: nowhere, unless a port is named. */
-import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
+import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import { OWN_HOST, type Tokens } from './tokens.ts';
 import { checkVariable, parseListenHost, parsePort, type Variables } from './variables.ts';

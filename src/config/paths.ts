@@ -1,7 +1,7 @@
 /** Paths as people write them: `~` and `$HOME` are the home directory, a relative path belongs to a folder. Owns the default places. */
 import { isAbsolute, join, resolve } from 'node:path';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import type { PathFault } from '../words/configuration/values.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import type { PathFault } from '../messages/configuration/values.ts';
 
 /** Another user's home is not looked up, and no other variable: a folder that is called `${DATA}` is nobody's wish. */
 export function expandPath(path: string, base: string, home: string): Result<string, PathFault> {

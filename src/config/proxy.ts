@@ -2,10 +2,10 @@
  * The HTTP proxy of a host without direct internet, by the names that curl and others read: `https_proxy`, `HTTPS_PROXY`, `no_proxy`,
  * `NO_PROXY`. Another form than theirs is a warning and not an error, since the variable may be meant for somebody else.
  */
-import { plainText } from '../domain/base/text-file.ts';
+import { plainText } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { unquoted } from '../domain/base/shown.ts';
-import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
+import { unquoted } from '../domain/common/shown.ts';
+import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
 import type { Environment, EnvSource } from './variables.ts';
 
 export interface Proxy {

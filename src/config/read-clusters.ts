@@ -1,8 +1,8 @@
 /** `clusters.yaml` as cluster configurations. Owns which problems count when the YAML itself is broken. */
 import { dirname } from 'node:path';
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import { CLUSTER_NAME_PATTERN, requireClusterName } from '../domain/base/ids.ts';
-import type { TextFile } from '../domain/base/text-file.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import { CLUSTER_NAME_PATTERN, requireClusterName } from '../domain/common/ids.ts';
+import type { TextFile } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
 import { type KeepPolicy, fileSchema, KEEP_ALL } from './clusters-schema.ts';
 import { type Surroundings, checkRules } from './clusters-rules.ts';

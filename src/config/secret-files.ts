@@ -3,9 +3,9 @@
  * `SLACK_BOT_TOKEN` would. A credential of systemd needs no variable: it has the secret's own name (systemd.exec(5), LoadCredential=).
  */
 import { join } from 'node:path';
-import { plainText } from '../domain/base/text-file.ts';
-import type { Advice } from '../words/advice.ts';
-import { FILE_FAULTS } from '../words/configuration/files.ts';
+import { plainText } from '../domain/common/text-file.ts';
+import type { Advice } from '../messages/advice.ts';
+import { FILE_FAULTS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 import { expandPath } from './paths.ts';
 import type { ConfigProblem } from './problem.ts';

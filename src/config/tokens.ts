@@ -1,8 +1,8 @@
 /** The credentials of the chat platforms: complete or absent, and in keeping with the channels that the clusters name. */
 import type { ClusterOutline } from './cluster-outline.ts';
-import type { Advice } from '../words/advice.ts';
-import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
-import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
+import type { Advice } from '../messages/advice.ts';
+import { CLUSTER_FAULTS } from '../messages/configuration/clusters.ts';
+import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
   checkVariable,

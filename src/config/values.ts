@@ -1,13 +1,13 @@
 /** Single values of the configuration: durations, hosts, principals, times of day. Each parser answers the value or what is wrong. */
 import { isIPv4, isIPv6 } from 'node:net';
-import { parseDuration } from '../domain/base/duration.ts';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import type { Advice } from '../words/advice.ts';
-import { VALUE_FAULTS } from '../words/configuration/values.ts';
+import { parseDuration } from '../domain/time/duration.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import type { Advice } from '../messages/advice.ts';
+import { VALUE_FAULTS } from '../messages/configuration/values.ts';
 import { isInChat } from '../domain/policy/person.ts';
-import type { Weekday } from '../domain/facts/cluster.ts';
-import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/base/ids.ts';
-import { CLUSTER_FAULTS } from '../words/configuration/clusters.ts';
+import type { Weekday } from '../domain/observation/cluster.ts';
+import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/common/ids.ts';
+import { CLUSTER_FAULTS } from '../messages/configuration/clusters.ts';
 
 export interface DurationBounds {
   /** As a person writes them: `1s`, `5m`. */

@@ -3,14 +3,14 @@
  * environment of the process, which has the last word. A value of a token is never part of a problem's text.
  */
 import { isIP } from 'node:net';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import { plainText } from '../domain/base/text-file.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import { plainText } from '../domain/common/text-file.ts';
 import { findNearest } from './did-you-mean.ts';
 import type { EnvFile } from './env-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findOdd, unquoted } from '../domain/base/shown.ts';
-import type { Advice } from '../words/advice.ts';
-import { ENVIRONMENT_FAULTS } from '../words/configuration/environment.ts';
+import { findOdd, unquoted } from '../domain/common/shown.ts';
+import type { Advice } from '../messages/advice.ts';
+import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -4,7 +4,7 @@
  * group that has other people in it is told. A group of one's own, Ubuntu's default, is neither.
  */
 import { dirname } from 'node:path';
-import { writersAdvice } from '../words/configuration/files.ts';
+import { writersAdvice } from '../messages/configuration/files.ts';
 import type { ConfigFiles, WriteFacts } from './files.ts';
 import type { ConfigProblem } from './problem.ts';
 

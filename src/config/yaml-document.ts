@@ -13,11 +13,11 @@ import {
   visit,
   type YAMLError,
 } from 'yaml';
-import type { Place } from '../domain/base/text-file.ts';
+import type { Place } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findOdd } from '../domain/base/shown.ts';
-import type { Advice } from '../words/advice.ts';
-import { YAML_FAULTS } from '../words/configuration/yaml.ts';
+import { findOdd } from '../domain/common/shown.ts';
+import type { Advice } from '../messages/advice.ts';
+import { YAML_FAULTS } from '../messages/configuration/yaml.ts';
 
 /** Collects the problems of one file while it is read. */
 export interface Reading {

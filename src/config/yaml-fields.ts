@@ -3,7 +3,7 @@
  * are no words, and what was left empty.
  */
 import { isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap, type YAMLSeq } from 'yaml';
-import { YAML_FAULTS } from '../words/configuration/yaml.ts';
+import { YAML_FAULTS } from '../messages/configuration/yaml.ts';
 import { lineOf, report, type Reading } from './yaml-document.ts';
 
 export interface Position {

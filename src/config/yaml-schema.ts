@@ -1,10 +1,10 @@
 /** `zod` for the fields of a YAML file: the basic types as people write them, and each issue as a problem at its line. */
 import { isAlias, isScalar } from 'yaml';
 import { z } from 'zod';
-import { err, ok, type Result } from '../domain/base/result.ts';
-import { unquoted } from '../domain/base/shown.ts';
-import type { Advice } from '../words/advice.ts';
-import { type Found, YAML_FAULTS } from '../words/configuration/yaml.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
+import { unquoted } from '../domain/common/shown.ts';
+import type { Advice } from '../messages/advice.ts';
+import { type Found, YAML_FAULTS } from '../messages/configuration/yaml.ts';
 import { findNearest } from './did-you-mean.ts';
 import { report, reportAbsence, type Reading } from './yaml-document.ts';
 import { type Field, findField, textOf } from './yaml-fields.ts';

@@ -1,17 +1,17 @@
 /** What the engine is given by the composition root. Types alone. */
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import type { ClusterName, MemberName, RunId } from '../domain/base/ids.ts';
-import type { ClusterObservation } from '../domain/facts/observation.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterName, MemberName, RunId } from '../domain/common/ids.ts';
+import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
-import type { ReleaseTable } from '../domain/facts/release.ts';
+import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { ApprovalScope, ApprovalStatus } from '../domain/run/admission.ts';
-import type { StepSays } from '../domain/says/step.ts';
+import type { StepSays } from '../domain/message-params/step.ts';
 import type { Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import type { Failpoints } from './failpoints.ts';
-import type { Markers } from './markers.ts';
+import type { Markers } from './lease/client.ts';
 
 /** What a member's answer to a step means. */
 export interface StepVerdict {

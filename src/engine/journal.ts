@@ -2,13 +2,13 @@
  * What one run leaves in the store: changes of its state, entries of the timeline, and the milestones in the thread of its cards.
  * Owns the publishing; decides nothing about the run.
  */
-import type { MemberName } from '../domain/base/ids.ts';
-import type { Sighting } from '../domain/run/sighting.ts';
+import type { MemberName } from '../domain/common/ids.ts';
+import type { Sighting } from '../domain/run/state-observation.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/says/run.ts';
+import type { RunSays } from '../domain/message-params/run.ts';
 import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
 import type { StateChange, Undone } from '../ports/store.ts';
-import { runWords } from '../words/runs/run.ts';
+import { runWords } from '../messages/runs/run.ts';
 import type { RunnerDeps } from './deps.ts';
 
 const ACTOR = 'lockstep';

@@ -2,22 +2,22 @@
  * The runs of this process: starts approved ones, takes up those that a crash left, resumes paused ones on a person's verdict, and
  * drains. One worker per run; the store decides which of two starters wins. Rejects only when the store is broken.
  */
-import type { RunId } from '../domain/base/ids.ts';
+import type { RunId } from '../domain/common/ids.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/says/run.ts';
-import { storeBackWords, storeStuckWords } from '../words/runs/store.ts';
-import { awaitStart, isAhead, reviewScheduled } from './appointment.ts';
-import { begin } from './begin.ts';
-import type { RunContext } from './context.ts';
+import type { RunSays } from '../domain/message-params/run.ts';
+import { storeBackWords, storeStuckWords } from '../messages/runs/store.ts';
+import { awaitStart, isAhead, reviewScheduled } from './admission/scheduled-start.ts';
+import { begin } from './admission/first-start.ts';
+import type { RunContext } from './run-context.ts';
 import type { ResumeRequest, RunnerDeps } from './deps.ts';
-import { revokeLease } from './lease.ts';
-import { leaveMembers } from './leave.ts';
-import { settleWithoutWorker } from './lost-worker.ts';
-import { patientStore } from './patient-store.ts';
+import { revokeLease } from './lease/run-lease.ts';
+import { leaveMembers } from './completion/release-members.ts';
+import { settleWithoutWorker } from './interruption/worker-failure.ts';
+import { patientStore } from './retrying-store.ts';
 import { createJournal } from './journal.ts';
-import { applyVerdict } from './resume.ts';
-import { takeUpApproved, takeUpRunning, type TakeUp } from './take-up.ts';
-import { work } from './work.ts';
+import { applyVerdict } from './interruption/resume.ts';
+import { takeUpApproved, takeUpRunning, type TakeUp } from './interruption/crash-recovery.ts';
+import { work } from './execution/execute-stages.ts';
 
 const LEAST_PATIENCE_MS = 300_000;
 

@@ -2,14 +2,14 @@
  * One text to one member, and what became of it in the terms of a step. Owns the reading of transport outcomes: only an exit code
  * says what happened; a lost or overdue answer says nothing; a refused connection says that nothing was sent.
  */
-import { assertNever } from '../domain/base/assert-never.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
-import { verbOf } from '../domain/plan/verb.ts';
-import { VERBS } from '../lxd/verbs/index.ts';
+import { verbOf } from '../domain/plan/step-type.ts';
+import { VERBS } from '../lxd/steps/index.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
-import type { StepSays } from '../domain/says/step.ts';
+import type { StepSays } from '../domain/message-params/step.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
-import type { RunContext } from './context.ts';
+import type { RunContext } from './run-context.ts';
 import type { LookVerdict } from './deps.ts';
 import type { Run } from '../domain/run/run.ts';
 

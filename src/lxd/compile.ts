@@ -1,8 +1,8 @@
 /** From a plan's abstract step to the text that a member's shell runs, and to the look that tells afterwards whether it happened. */
 import type { PlanStep, StepCall } from '../domain/plan/step.ts';
-import { buildText } from './texts/build.ts';
-import type { Verb } from './verb.ts';
-import { VERBS } from './verbs/index.ts';
+import { buildText } from './shell/build.ts';
+import type { Verb } from './steps/step-definition.ts';
+import { VERBS } from './steps/index.ts';
 
 const LOOK_S = 150;
 

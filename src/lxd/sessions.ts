@@ -1,6 +1,6 @@
 /** Who has the client of LXD open on a member: snapd changes nothing while somebody does. Only reads; sent with the same exec as a look. */
-import { buildText } from './texts/build.ts';
-import { FIND_SESSION } from './texts/snapd.ts';
+import { buildText } from './shell/build.ts';
+import { FIND_SESSION } from './shell/snapd.ts';
 
 export const SESSIONS = 'sessions';
 

@@ -2,13 +2,13 @@
  * Laying a revision of the snap ready on a member, so that an upgrade needs no store and no pause between its members. Nothing that runs is
  * changed. Sent by the app with the same exec as a look; each text may be sent again at any time.
  */
-import { UPGRADE_FOLDER } from './script/staged.ts';
-import { buildText, wholeNumber, type Body } from './texts/build.ts';
-import { FETCH_SNAP } from './texts/fetch-snap.ts';
-import { SNAP_STATE, snapState } from './texts/snapd.ts';
-import { READ_HOST, READ_SNAP } from './texts/preflight.ts';
-import { KEEP_STORE_CLOSED, STORE } from './texts/store.ts';
-import { FOLLOWS, TIDY_UP, UPGRADE } from './texts/upgrade.ts';
+import { UPGRADE_FOLDER } from './probe/staged.ts';
+import { buildText, wholeNumber, type Body } from './shell/build.ts';
+import { FETCH_SNAP } from './shell/fetch-snap.ts';
+import { SNAP_STATE, snapState } from './shell/snapd.ts';
+import { READ_HOST, READ_SNAP } from './shell/preflight.ts';
+import { KEEP_STORE_CLOSED, STORE } from './shell/store.ts';
+import { FOLLOWS, TIDY_UP, UPGRADE } from './shell/upgrade.ts';
 
 /** Result kinds of the texts. */
 export const STAGE = 'stage';

@@ -2,7 +2,7 @@
  * What a step's text or look said. Owns reading the result line and the exit codes together: they must agree, else the outcome
  * is unknown. Values are a member's words, so they are clipped and stay hostile.
  */
-import { EXIT_CODES } from './texts/build.ts';
+import { EXIT_CODES } from './shell/build.ts';
 import { clipText, decodeText } from './parse/bytes.ts';
 
 export type StepStatus = keyof typeof EXIT_CODES;

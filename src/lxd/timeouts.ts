@@ -1,5 +1,5 @@
 /** How long a step may take on its member, in ms: its own wait, connecting, and the member's own clean-up. */
-import type { OnMember } from '../domain/plan/verb.ts';
+import type { OnMember } from '../domain/plan/step-type.ts';
 
 const SLACK_MS = 15_000;
 /** Ample for a few commands; a step whose outcome is lost is waited for as long before it is sent again. */

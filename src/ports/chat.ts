@@ -3,7 +3,7 @@
  * platform or a network can do.
  */
 import type { Message } from '../chat/message.ts';
-import type { Data } from '../domain/data.ts';
+import type { Data } from '../domain/json-output.ts';
 import type { Platform } from '../domain/policy/person.ts';
 
 /** Where a message goes. Ids are the platform's own, as opaque strings. */

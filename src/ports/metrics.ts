@@ -1,7 +1,7 @@
 /** Port: what is counted for whoever watches Lockstep from outside. Both return at once and never throw. No run ids and no people. */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Severity } from '../domain/finding/finding.ts';
-import type { ClusterName, MemberName } from '../domain/base/ids.ts';
+import type { ClusterName, MemberName } from '../domain/common/ids.ts';
 import type { StepState } from '../domain/run/run.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 

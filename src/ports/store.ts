@@ -3,15 +3,15 @@
  * the timeline entries that belong to them. Whatever changes a run also raises the revision of its cards, which is the outbox.
  * Throws only when the store itself is broken (disk full, corrupt): that is a `StoreError`.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/base/ids.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/common/ids.ts';
 import type { Because } from '../domain/incident/lead-up.ts';
 import type { IncidentChange } from '../domain/incident/incident-machine.ts';
 import type { Incident, IncidentState, Moment, NewIncident } from '../domain/incident/incident.ts';
-import type { Problem } from '../domain/base/problem.ts';
-import type { Result } from '../domain/base/result.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import type { Result } from '../domain/common/result.ts';
 import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/says/run.ts';
-import type { StepSays } from '../domain/says/step.ts';
+import type { RunSays } from '../domain/message-params/run.ts';
+import type { StepSays } from '../domain/message-params/step.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { Address } from './chat.ts';
 

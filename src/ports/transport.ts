@@ -2,7 +2,7 @@
  * Port: run one text on one member and say truthfully what became of it. Owns the outcome union and its contract; holds no
  * SSH. Implemented by `adapters/ssh`. A caller never needs a try/catch: what can go wrong with a member is a value.
  */
-import type { Member, SshSettings } from '../domain/facts/cluster.ts';
+import type { Member, SshSettings } from '../domain/observation/cluster.ts';
 
 export interface ExecRequest {
   /** POSIX `sh` text out of the step catalogue. Runs whole or not at all, through `sudo -n` where the cluster says so; finds its standard input empty. */

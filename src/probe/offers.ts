@@ -2,11 +2,11 @@
  * Asks one member what the store offers it. Owns the way there: a transport of its own for each question, closed after it, so that
  * snapd waiting for the store holds up no probe and no run on that member, whose execs queue one behind the other.
  */
-import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
-import { err, type Result } from '../domain/base/result.ts';
-import type { Offer, OfferAnswer } from '../domain/facts/offer.ts';
-import type { ChannelHead } from '../domain/facts/staging.ts';
-import { compileChannels, compileOffer, OFFER_S } from '../lxd/offer-script.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
+import { err, type Result } from '../domain/common/result.ts';
+import type { Offer, OfferAnswer } from '../domain/observation/offer.ts';
+import type { ChannelHead } from '../domain/observation/staging.ts';
+import { compileChannels, compileOffer, OFFER_S } from '../lxd/probe/update-script.ts';
 import { parseChannels } from '../lxd/parse/channels.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import { parseOffer } from '../lxd/parse/offer.ts';
@@ -14,7 +14,7 @@ import type { Parsed, Parts } from '../lxd/parse/part.ts';
 import type { Ids } from '../ports/system.ts';
 import type { Target, Transport } from '../ports/transport.ts';
 import { reachOf } from './reach.ts';
-import { UNREAD } from '../words/unread.ts';
+import { UNREAD } from '../messages/unread.ts';
 
 export interface OfferReaderParts {
   /** A new transport each time; the reader closes it. */

@@ -2,14 +2,14 @@
  * One look at a cluster: the probe text on every member side by side, each answer parsed as it comes. Owns the fan-out, the nonce,
  * the clock and the cache of measured binaries; what is true on a member is `lxd`'s, how it is reached is the transport's.
  */
-import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
-import type { ClusterObservation, MemberObservation, Reach } from '../domain/facts/observation.ts';
-import type { ReleaseTable } from '../domain/facts/release.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
+import type { ClusterObservation, MemberObservation, Reach } from '../domain/observation/observation.ts';
+import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import type { PatternValue } from '../lxd/parse/log.ts';
 import { parseMember } from '../lxd/parse/member.ts';
-import { compileProbe } from '../lxd/probe-script.ts';
+import { compileProbe } from '../lxd/probe/probe-script.ts';
 import type { Clock, Ids, Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import { reachOf } from './reach.ts';

@@ -2,12 +2,12 @@
  * What an exec's outcome says about reaching a member. Owns the mapping alone. A member that can't be reached is data: the words
  * that say why go into the observation, clipped, and stay hostile.
  */
-import { assertNever } from '../domain/base/assert-never.ts';
-import type { Reach } from '../domain/facts/observation.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { Reach } from '../domain/observation/observation.ts';
 import { clipText, decodeText } from '../lxd/parse/bytes.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
-import { UNREAD } from '../words/unread.ts';
+import { UNREAD } from '../messages/unread.ts';
 
 /** Null when the text ran to its end and its output is to be read. */
 export function reachOf(outcome: ExecOutcome): Reach | null {

@@ -3,9 +3,9 @@
  * and that while a run works on the cluster its members are left to it: who asks shortly after a look is answered by that one, which
  * says when it was. The engine's own looks don't come through here: they wait for nobody.
  */
-import type { ClusterConfig } from '../domain/facts/cluster.ts';
-import type { ClusterName } from '../domain/base/ids.ts';
-import type { ClusterObservation, MemberObservation } from '../domain/facts/observation.ts';
+import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterName } from '../domain/common/ids.ts';
+import type { ClusterObservation, MemberObservation } from '../domain/observation/observation.ts';
 import type { Clock } from '../ports/system.ts';
 import { PROBE_TIMEOUT_MS, type ProbeOptions, type Prober } from './probe.ts';
 

@@ -2,9 +2,9 @@
  * Lays a revision of the snap ready on members, and takes it away. Owns the way there: connections of its own, since a download takes
  * minutes and looks and runs must not wait for it; and that a download whose connection broke is gone on with.
  */
-import type { MemberName } from '../domain/base/ids.ts';
-import type { ClusterConfig, Member } from '../domain/facts/cluster.ts';
-import type { Session, Staging } from '../domain/facts/staging.ts';
+import type { MemberName } from '../domain/common/ids.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
+import type { Session, Staging } from '../domain/observation/staging.ts';
 import { SESSIONS, sessionsText } from '../lxd/sessions.ts';
 import {
   cancelStagingText,

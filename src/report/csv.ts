@@ -3,10 +3,10 @@
  * begins with an apostrophe, and so does one that began with an apostrophe; `uncell` takes it away again.
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { visibleLine, visibleLines } from '../domain/base/visible.ts';
+import { visibleLine, visibleLines } from '../domain/common/visible.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { entryText } from '../words/report/phrases.ts';
-import { isoTime } from '../words/cards/values.ts';
+import { entryText } from '../messages/report/phrases.ts';
+import { isoTime } from '../messages/cards/values.ts';
 
 export const CSV_COLUMNS = [
   'sequence',

@@ -2,7 +2,7 @@
  * Text of others inside Markdown, as GitHub, GitLab and plain CommonMark read it: nothing of it is markup, ends a row, makes a link
  * or names a person. Pure.
  */
-import { visibleLine, visibleLines } from '../domain/base/visible.ts';
+import { visibleLine, visibleLines } from '../domain/common/visible.ts';
 
 const MARKUP = /[\\`*_{}[\]<>|#!~&@$]/g;
 

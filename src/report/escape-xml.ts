@@ -1,5 +1,5 @@
 /** Text of others inside SVG and HTML, in element content and in quoted attributes. Pure. */
-import { visibleLine, visibleLines } from '../domain/base/visible.ts';
+import { visibleLine, visibleLines } from '../domain/common/visible.ts';
 
 const ENTITY: Readonly<Record<string, string>> = {
   '&': '&amp;',

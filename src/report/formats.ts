@@ -1,5 +1,5 @@
 /** The formats by name: what each is called, how its file ends, and what makes its text. PNG is made elsewhere, from the SVG. Pure. */
-import { assertNever } from '../domain/base/assert-never.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
 import { reportCsv } from './csv.ts';
 import { reportHtml } from './html.ts';
 import { reportJson } from './json.ts';

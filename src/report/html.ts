@@ -4,9 +4,9 @@
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../words/runs/run.ts';
+import { explanationWords } from '../messages/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../words/report/sections.ts';
+import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../messages/report/sections.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, contentPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { reportSvg } from './svg/picture.ts';
@@ -19,9 +19,9 @@ import {
   runSummaryWords,
   stepOutcomeWords,
   reportTitle,
-} from '../words/report/phrases.ts';
-import { isoTime, shortTime } from '../words/cards/values.ts';
-import { REPORT_PAGE, chainHeadWords } from '../words/report/page.ts';
+} from '../messages/report/phrases.ts';
+import { isoTime, shortTime } from '../messages/cards/values.ts';
+import { REPORT_PAGE, chainHeadWords } from '../messages/report/page.ts';
 
 export function reportHtml(subject: ReportSubject): string {
   const title = escape(reportTitle(subject));

@@ -5,12 +5,12 @@
 import type { Incident, Moment } from '../domain/incident/incident.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../words/runs/run.ts';
-import { stepWords } from '../words/runs/step.ts';
+import { explanationWords } from '../messages/runs/run.ts';
+import { stepWords } from '../messages/runs/step.ts';
 import { lanesOf, outagesOf, type Lane } from '../domain/timeline/lanes.ts';
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { isoTime } from '../words/cards/values.ts';
+import { isoTime } from '../messages/cards/values.ts';
 
 export function reportJson(subject: ReportSubject): string {
   const { kind, name, cluster, madeAt, generator, members, runs, incident, entries, head, range } = subject;

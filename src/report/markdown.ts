@@ -4,14 +4,14 @@
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../words/runs/run.ts';
+import { explanationWords } from '../messages/runs/run.ts';
 import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../words/report/sections.ts';
+import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../messages/report/sections.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { commandsRun } from './commands-run.ts';
-import { marksOf, runSummaryWords, stepOutcomeWords, reportTitle } from '../words/report/phrases.ts';
-import { shortTime } from '../words/cards/values.ts';
-import { REPORT_PAGE, chainHeadWords } from '../words/report/page.ts';
+import { marksOf, runSummaryWords, stepOutcomeWords, reportTitle } from '../messages/report/phrases.ts';
+import { shortTime } from '../messages/cards/values.ts';
+import { REPORT_PAGE, chainHeadWords } from '../messages/report/page.ts';
 
 const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
 

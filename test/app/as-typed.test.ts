@@ -4,8 +4,8 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
-import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/base/ids.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
+import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { NOW } from '../support/observation.ts';

@@ -12,7 +12,7 @@ import type { ClusterOptions } from '../support/cluster.ts';
 import { aPerson } from '../support/cluster.ts';
 import type { IncidentButton } from '../../src/app/incident/incident-actions.ts';
 import type { ActionRecord } from '../../src/ports/store.ts';
-import type { ApprovalPolicy, ClusterConfig, Roles } from '../../src/domain/facts/cluster.ts';
+import type { ApprovalPolicy, ClusterConfig, Roles } from '../../src/domain/observation/cluster.ts';
 import type { PolicyAction } from '../../src/domain/policy/policy.ts';
 
 export const PEOPLE = {

@@ -1,15 +1,15 @@
 /** One attempt by one person under one policy, on a run in a given state: what was answered, and what became of the run. */
 import { COMMANDS } from '../../commands/index.ts';
-import { tokenOf } from '../../src/app/call/action-token.ts';
+import { tokenOf } from '../../src/app/context/action-token.ts';
 import { incidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';
-import type { AppDeps } from '../../src/app/call/deps.ts';
-import { documentCommands } from '../../src/app/line/docs.ts';
-import { createInbound, type HandleInbound, type Inbound } from '../../src/app/door/inbound.ts';
-import type { Data } from '../../src/domain/data.ts';
-import { requireIncidentId, type RunId } from '../../src/domain/base/ids.ts';
+import type { AppDeps } from '../../src/app/context/deps.ts';
+import { documentCommands } from '../../src/app/parser/docs.ts';
+import { createInbound, type HandleInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
+import type { Data } from '../../src/domain/json-output.ts';
+import { requireIncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import type { Incident } from '../../src/domain/incident/incident.ts';
 import { principalOf, type Person, type Platform } from '../../src/domain/policy/person.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';

@@ -1,6 +1,6 @@
 /** A plan that takes break-glass only, through the console: who may approve it, with what words, and what its card says. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { deadRow, downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World, type WorldOptions } from './world.ts';

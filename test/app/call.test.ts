@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createCall, type Call } from '../../src/app/call/call.ts';
+import { createCall, type Call } from '../../src/app/context/command-context.ts';
 import type { Delivery } from '../../src/ports/chat.ts';
 import { aPerson } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { calledToApprove, calledToIncident } from '../../src/app/run/called.ts';
+import { calledToApprove, calledToIncident } from '../../src/app/run/mentions.ts';
 import { goodYaml, requireConfig } from '../config/support.ts';
 
 const cluster = {

@@ -1,10 +1,10 @@
 /** Which revision an upgrade leads to, out of what members, store and channels say. */
 import { describe, expect, test } from 'vitest';
 import { chooseTarget, type Known } from '../../src/app/upgrade/choose-revision.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
-import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
-import { noTargetNext, noTargetWords } from '../../src/words/answers/upgrade.ts';
-import { phraseText } from '../../src/domain/base/phrase.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
+import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
+import { noTargetNext, noTargetWords } from '../../src/messages/answers/upgrade.ts';
+import { phraseText } from '../../src/domain/common/rich-text.ts';
 import { chooseTracking } from '../../src/app/upgrade/choose-channel.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 

@@ -1,8 +1,8 @@
 /** What a platform is told: choices for half-typed parameters, and a person's own page; nothing that the person may not view. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createSurface } from '../../src/app/door/create-surface.ts';
-import type { Surface } from '../../src/app/door/surface.ts';
+import { createSurface } from '../../src/app/inbound/create-chat-api.ts';
+import type { Surface } from '../../src/app/inbound/chat-api.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';

@@ -1,7 +1,7 @@
 /** What doctor says of a member that Lockstep can't read: the gates that it passed, the one where it stopped, and what to do. */
 import { describe, expect, test } from 'vitest';
-import { examine } from '../../src/app/look/doctor.ts';
-import type { Reach } from '../../src/domain/facts/observation.ts';
+import { examine } from '../../src/app/status/doctor.ts';
+import type { Reach } from '../../src/domain/observation/observation.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 

@@ -1,7 +1,7 @@
 /** What is counted of a look and of a step. */
 import { afterEach, expect, test } from 'vitest';
-import { lookFigures, stepFigures } from '../../src/app/look/figures.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { lookFigures, stepFigures } from '../../src/app/status/figures.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { observationOf } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import { createWorld } from './world.ts';

@@ -1,9 +1,9 @@
 /** Incidents, notes and the timeline through the console and through the other ways in, with a real store. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound, type Inbound } from '../../src/app/door/inbound.ts';
+import { createInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
 import { recordRestart } from '../../src/app/run/restart.ts';
-import type { IncidentId } from '../../src/domain/base/ids.ts';
+import type { IncidentId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';

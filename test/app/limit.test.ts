@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';

@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
-import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/base/ids.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, dataOf, only, type World } from './world.ts';

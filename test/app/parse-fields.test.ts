@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { parseFields, type Fields } from '../../src/app/line/parse-fields.ts';
-import type { Command, Param } from '../../src/app/call/registry.ts';
-import { assertNever } from '../../src/domain/base/assert-never.ts';
+import { parseFields, type Fields } from '../../src/app/parser/parse-fields.ts';
+import type { Command, Param } from '../../src/app/parser/command-definition.ts';
+import { assertNever } from '../../src/domain/common/assert-never.ts';
 
 function read(command: string, fields: Fields) {
   return parseFields(command, fields, COMMANDS, ['prod', 'lab']);

@@ -2,10 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { parseLine, type ParsedLine } from '../../src/app/line/parse.ts';
-import { MAX_LINE } from '../../src/app/line/tokenize.ts';
-import type { Problem } from '../../src/domain/base/problem.ts';
-import { bare, phraseText } from '../../src/domain/base/phrase.ts';
+import { parseLine, type ParsedLine } from '../../src/app/parser/parse.ts';
+import { MAX_LINE } from '../../src/app/parser/tokenize.ts';
+import type { Problem } from '../../src/domain/common/problem.ts';
+import { bare, phraseText } from '../../src/domain/common/rich-text.ts';
 
 const CLUSTERS = ['prod', 'lab-2'];
 

@@ -1,7 +1,7 @@
 /** Where cards stand: in the cluster's own channels, wherever something was asked for; and what is said where one asked. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { Address, ChatPort, Rendered } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';

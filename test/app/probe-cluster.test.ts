@@ -1,6 +1,6 @@
 /** An inconclusive probe is repeated by the command itself: when, how often, and what the user sees meanwhile. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';

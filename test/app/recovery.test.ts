@@ -1,6 +1,6 @@
 /** `recover`, `approve`, `reject`, `abort`, `wait`, `runs` through the console, with a real store and a runner that only notes. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';

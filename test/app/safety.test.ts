@@ -2,11 +2,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { vouchedFor } from '../../src/domain/run/persons-word.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { vouchedFor } from '../../src/domain/run/manual-override.ts';
 import { identityOf } from '../../src/domain/policy/policy.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Address, ChatPort } from '../../src/ports/chat.ts';
 import { createSystem, type Disk } from '../engine/model/system.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';

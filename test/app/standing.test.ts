@@ -1,6 +1,6 @@
 /** Approvals whose givers are no approvers any more: at the next decision, on the card, and by what the platform says now. */
 import { afterEach, expect, test } from 'vitest';
-import { checkApprovals, giverMeta } from '../../src/app/call/givers.ts';
+import { checkApprovals, giverMeta } from '../../src/app/run/approvers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';

@@ -1,6 +1,6 @@
 /** `recover … --at`: approved now, run then. */
 import { afterEach, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';

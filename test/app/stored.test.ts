@@ -1,7 +1,7 @@
 /** What is kept as JSON beside a run comes back whole. Damage is passed over where it only informs, and stops what rests on it. */
 import { expect, test } from 'vitest';
 import { findRecommendation } from '../../src/app/run/recommendation.ts';
-import { findStart } from '../../src/engine/start-record.ts';
+import { findStart } from '../../src/engine/admission/start-record.ts';
 
 const holding = (text) => ({ getMeta: async () => text });
 const baseline = {

@@ -2,10 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { suggest } from '../../src/app/line/suggest.ts';
-import { unknownCommand } from '../../src/app/line/unknown-command.ts';
-import { editDistance } from '../../src/domain/base/edit-distance.ts';
-import { bare } from '../../src/domain/base/phrase.ts';
+import { suggest } from '../../src/app/parser/suggest.ts';
+import { unknownCommand } from '../../src/app/parser/unknown-command.ts';
+import { editDistance } from '../../src/domain/common/edit-distance.ts';
+import { bare } from '../../src/domain/common/rich-text.ts';
 
 describe('distance', () => {
   test.each([

@@ -1,7 +1,7 @@
 /** Taking a cluster over from an installation of Lockstep whose host is gone: the refusal that names the way, the card, who may approve. */
 import { afterEach, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import { patchMark } from '../../src/domain/base/ids.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { patchMark } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { THEIR_MARKER } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';

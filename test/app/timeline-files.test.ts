@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { createPicture } from '../../src/adapters/picture/resvg.ts';
-import { err } from '../../src/domain/base/result.ts';
-import type { Picture } from '../../src/ports/picture.ts';
+import { createPicture } from '../../src/adapters/image/resvg.ts';
+import { err } from '../../src/domain/common/result.ts';
+import type { Picture } from '../../src/ports/image.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type Line, type World } from './world.ts';

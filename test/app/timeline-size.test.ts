@@ -1,6 +1,6 @@
 /** A long record: a card reads what it shows, a file for a chat says what it leaves out, the console writes all of it. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { requireClusterName } from '../../src/domain/base/ids.ts';
+import { requireClusterName } from '../../src/domain/common/ids.ts';
 import type { TimelineQuery } from '../../src/ports/store.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
 import { createAsker } from '../support/chat-asker.ts';

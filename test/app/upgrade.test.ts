@@ -1,9 +1,9 @@
 /** `upgrade`: which revision is meant, laid ready on every member with one card, then a plan; and what was staged goes again. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { keepStaged, tidyStaged, whileStaging } from '../../src/app/run/staged.ts';
-import type { RunId } from '../../src/domain/base/ids.ts';
-import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
-import type { ChannelHead, Staging } from '../../src/domain/facts/staging.ts';
+import { keepStaged, tidyStaged, whileStaging } from '../../src/app/staging/cleanup.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
+import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
+import type { ChannelHead, Staging } from '../../src/domain/observation/staging.ts';
 import { BUILDS } from '../support/builds.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';

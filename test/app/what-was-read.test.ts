@@ -1,6 +1,6 @@
 /** A second person approves the plan that stood before their eyes, never another one that took its place. */
 import { afterEach, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';

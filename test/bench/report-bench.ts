@@ -2,7 +2,7 @@
  * What it takes to render a timeline of 10,000 entries, per format: at most a second each. And how long a record of 100,000 keeps
  * everybody else waiting while somebody asks for it in a chat: at most 200 ms at a time.
  */
-import { createPicture } from '../../src/adapters/picture/resvg.ts';
+import { createPicture } from '../../src/adapters/image/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
 import { createSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';

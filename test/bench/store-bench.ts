@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { performance, monitorEventLoopDelay } from 'node:perf_hooks';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
-import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import { requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { aDraft, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { describeRatio, describeSeries, median, type Series } from './stats.ts';

@@ -4,22 +4,22 @@
  * or lines that somebody typed.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { parseLine } from '../../src/app/line/parse.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { parseLine } from '../../src/app/parser/parse.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
-import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
-import { plannedInWords } from '../../src/words/planned.ts';
-import { planWords } from '../../src/words/plans/index.ts';
-import { stageTitle } from '../../src/words/plans/stages.ts';
-import { evidenceWords } from '../../src/words/evidence.ts';
+import { causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
+import { plannedInWords } from '../../src/messages/planned.ts';
+import { planWords } from '../../src/messages/plans/index.ts';
+import { stageTitle } from '../../src/messages/plans/stages.ts';
+import { evidenceWords } from '../../src/messages/evidence.ts';
 import { aCluster } from '../support/cluster.ts';
-import { phraseText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/common/rich-text.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;

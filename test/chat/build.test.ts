@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { phraseParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
-import { bare, lxd, phrase, phraseText, startOf } from '../../src/domain/base/phrase.ts';
-import { refusalNext } from '../../src/words/acts.ts';
-import { cardWords } from '../../src/words/runs/run.ts';
+import { bare, lxd, phrase, phraseText, startOf } from '../../src/domain/common/rich-text.ts';
+import { refusalNext } from '../../src/messages/acts.ts';
+import { cardWords } from '../../src/messages/runs/run.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
 const entry = (more) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...more }).blocks[0].parts;

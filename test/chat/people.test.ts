@@ -4,7 +4,7 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { refusalMessage } from '../../src/chat/views/answers.ts';
 import { message, people, text } from '../../src/chat/build.ts';
-import { requireClusterName } from '../../src/domain/base/ids.ts';
+import { requireClusterName } from '../../src/domain/common/ids.ts';
 
 const NAMED = ['slack:U0123ABC', 'slack:group:S0456', 'discord:10000000001', 'discord:role:20000000002', 'console:bob'];
 

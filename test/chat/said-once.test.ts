@@ -8,7 +8,7 @@ import type { Message } from '../../src/chat/message.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { because } from '../support/why.ts';
-import { bare } from '../../src/domain/base/phrase.ts';
+import { bare } from '../../src/domain/common/rich-text.ts';
 
 function timesIn(message: Message, words: string): number {
   return JSON.stringify(message.blocks).split(words).length - 1;

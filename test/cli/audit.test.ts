@@ -10,7 +10,7 @@ import { openDatabase, type Database } from '../../src/adapters/sqlite/driver.ts
 import { openAudit } from '../../src/adapters/sqlite/audit.ts';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { auditCommand } from '../../src/cli/audit.ts';
-import { requireIncidentId } from '../../src/domain/base/ids.ts';
+import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, M1, M2, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';

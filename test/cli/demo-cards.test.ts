@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { code, heading, message, text } from '../../src/chat/build.ts';
 import { onStage } from '../../src/cli/demo-cards.ts';
-import type { Data } from '../../src/domain/data.ts';
+import type { Data } from '../../src/domain/json-output.ts';
 import type { Rendered } from '../../src/ports/chat.ts';
 
 const ANSWER = { thread: null, isEdit: false, isScreen: false };

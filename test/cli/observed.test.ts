@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { observe } from '../../src/cli/observed.ts';
+import { observe } from '../../src/cli/monitoring.ts';
 import { aDraft, aRun, T0 } from '../contract/store-fixtures.ts';
 import { aCluster } from '../support/cluster.ts';
 import { samplesOf } from '../support/metrics.ts';

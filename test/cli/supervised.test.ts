@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { underWayWords } from '../../src/words/cli/service.ts';
+import { underWayWords } from '../../src/messages/cli/service.ts';
 
 test('whoever is about to restart the service reads what is under way', () => {
   const runs = (...states) => states.map((state) => ({ state }));

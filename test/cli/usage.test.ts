@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { widthOf } from '../../src/chat/columns.ts';
 import { commandUsage, overview, usageText } from '../../src/cli/usage.ts';
-import { SCENARIOS } from '../../src/rehearsal/scenarios.ts';
+import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 
 const NAMES = [...usageText().matchAll(/^ {2}([a-z]+)/gm)]
   .map(([, name]) => name ?? '')

@@ -2,8 +2,8 @@
 import type { ConfigFiles } from '../../src/config/files.ts';
 import { type Config, loadConfig, type LoadOptions } from '../../src/config/load.ts';
 import type { ConfigProblem } from '../../src/config/problem.ts';
-import type { Result } from '../../src/domain/base/result.ts';
-import { readTextFile } from '../../src/domain/base/text-file.ts';
+import type { Result } from '../../src/domain/common/result.ts';
+import { readTextFile } from '../../src/domain/common/text-file.ts';
 
 interface FakeFile {
   /** Bytes where the encoding matters. */

@@ -1,6 +1,6 @@
 /** What the cluster contract expects of each scenario: findings with their members, then the plan or the refusal. */
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
-import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
+import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 

@@ -3,8 +3,8 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
-import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
-import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
 import { createOfferReader } from '../../src/probe/offers.ts';
 import { SILENT } from '../support/silent-log.ts';
 

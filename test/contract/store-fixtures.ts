@@ -1,5 +1,5 @@
 /** Small valid values for tests of anything that keeps runs: a plan with one stage on two members, its run, entries and cards. */
-import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { PlanStep } from '../../src/domain/plan/step.ts';

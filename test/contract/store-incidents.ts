@@ -1,6 +1,6 @@
 /** The store's contract: one open incident per cluster, its changes, its cards and runs, and the entries that belong to it. */
 import { expect, test } from 'vitest';
-import { requireIncidentId } from '../../src/domain/base/ids.ts';
+import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import type { OpenIncident, Store } from '../../src/ports/store.ts';
 import { aCard, ADDRESS, aDraft, anEntry, aRun, M1, M2, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts';

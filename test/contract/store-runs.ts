@@ -1,6 +1,6 @@
 /** The store's contract: drafting, listing, state changes, steps, abort. */
 import { expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { StateChange, StepChange, Store } from '../../src/ports/store.ts';
 import {

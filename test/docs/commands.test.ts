@@ -1,7 +1,7 @@
 /** Commands in the README and the manual are commands that there are, with options that they take. `typed.long.test.ts` runs them. */
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { parseLine } from '../../src/app/line/parse.ts';
+import { parseLine } from '../../src/app/parser/parse.ts';
 import { usageText } from '../../src/cli/usage.ts';
 import { PAGES } from './pages.ts';
 

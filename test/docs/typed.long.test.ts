@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ensureRehearsal, stopRehearsal } from '../../src/rehearsal/ensure.ts';
+import { ensureRehearsal, stopRehearsal } from '../../src/simulator/ensure.ts';
 import { launch, linesOf } from '../e2e/cli.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { PAGES, ROOT } from './pages.ts';

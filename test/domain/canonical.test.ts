@@ -1,6 +1,6 @@
 /** The one form of a value that hashes are taken of. */
 import { describe, expect, test } from 'vitest';
-import { canonicalJson, sha256 } from '../../src/domain/base/canonical.ts';
+import { canonicalJson, sha256 } from '../../src/domain/common/canonical.ts';
 
 describe('the canonical form', () => {
   test('has its keys in order, at every depth, and no space', () => {

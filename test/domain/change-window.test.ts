@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isWithin, nextOpening } from '../../src/domain/policy/change-window.ts';
-import type { ChangeWindow } from '../../src/domain/facts/cluster.ts';
-import { accessWords } from '../../src/words/access.ts';
+import type { ChangeWindow } from '../../src/domain/observation/cluster.ts';
+import { accessWords } from '../../src/messages/access.ts';
 
 const night: ChangeWindow = { days: ['mon', 'fri'], from: '22:00', to: '02:00', timezone: 'UTC' };
 const berlin: ChangeWindow = { days: ['sun'], from: '01:00', to: '05:00', timezone: 'Europe/Berlin' };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeDuration } from '../../src/words/spans.ts';
+import { describeDuration } from '../../src/messages/spans.ts';
 
 const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000] as const;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { expiryEntry } from '../../src/domain/run/expiry.ts';
-import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/base/ids.ts';
-import { entryInWords } from '../../src/words/entries.ts';
+import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/common/ids.ts';
+import { entryInWords } from '../../src/messages/entries.ts';
 
 test('an approval that nobody gave is recorded at the moment it expired, with its run and incident', () => {
   const [cluster, run, incident] = [requireClusterName('prod'), requireRunId('r000001'), requireIncidentId('i000001')];

@@ -7,7 +7,7 @@ import {
   requireMemberName,
   requireRunId,
   type RunId,
-} from '../../src/domain/base/ids.ts';
+} from '../../src/domain/common/ids.ts';
 
 const LONGEST = `a${'b'.repeat(61)}c`;
 const REQUIRE = {

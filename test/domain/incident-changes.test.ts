@@ -1,6 +1,6 @@
 /** Which change may follow which state of an incident, what it leaves in it, and the sentence that each writes down. */
 import { describe, expect, test } from 'vitest';
-import { requireClusterName, requireIncidentId } from '../../src/domain/base/ids.ts';
+import { requireClusterName, requireIncidentId } from '../../src/domain/common/ids.ts';
 import { applyChange, type Changed, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
 import {
   INCIDENT_STATES,
@@ -13,7 +13,7 @@ import {
   withLeadUp,
   type Incident,
 } from '../../src/domain/incident/incident.ts';
-import { entryInWords } from '../../src/words/entries.ts';
+import { entryInWords } from '../../src/messages/entries.ts';
 
 const NOON = { at: 43_200_000, by: 'bob' };
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireClusterName, requireIncidentId } from '../../src/domain/base/ids.ts';
+import { requireClusterName, requireIncidentId } from '../../src/domain/common/ids.ts';
 import { applyChange, INCIDENT_CHANGES, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
 import { isWithinGrace, newIncident, type Incident } from '../../src/domain/incident/incident.ts';
 

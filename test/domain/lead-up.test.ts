@@ -1,6 +1,6 @@
 /** What stood on record before an incident was opened and belongs to it. */
 import { describe, expect, test } from 'vitest';
-import { requireIncidentId, requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireIncidentId, requireMemberName } from '../../src/domain/common/ids.ts';
 import { leadUpTo, LONGEST_LEAD_MS, type Because } from '../../src/domain/incident/lead-up.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry } from '../report/subjects.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { digest } from '../../src/domain/base/digest.ts';
+import { digest } from '../../src/domain/plan/digest.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
 
 test('a new run waits for its approval, with every step pending, and is bound to its plan and texts by the digest', () => {

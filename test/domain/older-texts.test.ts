@@ -1,7 +1,7 @@
 /** What an older Lockstep stored as text: read as values, and shown as it was. */
 import { describe, expect, test } from 'vitest';
 import { olderExplanation, olderFinding, olderNote } from '../../src/domain/timeline/older-texts.ts';
-import { entryWords, runWords } from '../../src/words/runs/run.ts';
+import { entryWords, runWords } from '../../src/messages/runs/run.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 

@@ -1,11 +1,11 @@
 /** Which of a person's words weigh, and how they are told. */
 import { expect, test } from 'vitest';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { vouchedFor, weighs } from '../../src/domain/run/persons-word.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { vouchedFor, weighs } from '../../src/domain/run/manual-override.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
 import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
-import { runWords } from '../../src/words/runs/run.ts';
+import { runWords } from '../../src/messages/runs/run.ts';
 
 const PLAN = requirePlan(plan(downgradedAll(), { strategy: 'stop-patch-start', run: RUN }));
 

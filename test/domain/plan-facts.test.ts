@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { digest } from '../../src/domain/base/digest.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { digest } from '../../src/domain/plan/digest.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { changedFacts, planFacts } from '../../src/domain/plan/plan-facts.ts';
-import { changedWords } from '../../src/words/changed.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/facts/observation.ts';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { changedWords } from '../../src/messages/changed.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { downgradedAll, plan, requirePlan } from '../support/planning.ts';

@@ -1,7 +1,7 @@
 /** What a person is told who may not: every sentence. */
 import { expect, test } from 'vitest';
 import { authorise, checkChangeWindow, missingReason, type PolicyAction } from '../../src/domain/policy/policy.ts';
-import { accessReason, accessWords } from '../../src/words/access.ts';
+import { accessReason, accessWords } from '../../src/messages/access.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
 function told(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {

@@ -1,6 +1,6 @@
 /** Which steps a person has to give a verdict on, and whether a verdict has something to be about. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import {
   isEnded,
   openSteps,

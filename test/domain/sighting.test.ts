@@ -1,7 +1,7 @@
 /** What steps saw of members, from real plans. */
 import { describe, expect, test } from 'vitest';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { sightingsOf } from '../../src/domain/run/sighting.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { sightingsOf } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';
 import { downgradedAll, plan, requirePlan } from '../support/planning.ts';

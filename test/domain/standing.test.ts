@@ -1,8 +1,8 @@
 /** What approvals are worth after the configuration, or the groups of their givers, have changed. */
 import { describe, expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../src/domain/run/run.ts';
-import { approvalStatusOf, standingOf, type Given } from '../../src/domain/policy/standing.ts';
-import { countWords } from '../../src/words/access.ts';
+import { approvalStatusOf, standingOf, type Given } from '../../src/domain/policy/approval-validity.ts';
+import { countWords } from '../../src/messages/access.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 
 const RUN = { plan: { strategy: 'patch-in-place' }, requestedBy: 'slack:UASK' } as never;

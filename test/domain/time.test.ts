@@ -1,10 +1,10 @@
 /** Spans and moments of time as the product writes them and as people do. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parseDuration } from '../../src/domain/base/duration.ts';
-import { describeDuration } from '../../src/words/spans.ts';
-import { parseMomentOrSpan } from '../../src/domain/incident/moment.ts';
-import { spanFaultWords } from '../../src/words/spans.ts';
+import { parseDuration } from '../../src/domain/time/duration.ts';
+import { describeDuration } from '../../src/messages/spans.ts';
+import { parseMomentOrSpan } from '../../src/domain/time/parse-time.ts';
+import { spanFaultWords } from '../../src/messages/spans.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -1,6 +1,6 @@
 /** What only some entries of the timeline have, in which order entries are read, and how their numbers are said. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { entryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import { orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type TimelineExtras,
 } from '../../src/domain/timeline/timeline.ts';
 import { anEntry } from '../support/entry.ts';
-import { entryNumbersWords } from '../../src/words/entries.ts';
+import { entryNumbersWords } from '../../src/messages/entries.ts';
 
 function entry(sequence: number, parts: Partial<TimelineEntry> = {}): TimelineEntry {
   return anEntry({ sequence, ...parts });

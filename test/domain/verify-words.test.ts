@@ -1,12 +1,12 @@
 /** What is said of an end that is not met: every sentence, since a card shows them as they are. */
 import { expect, test } from 'vitest';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts } from '../../src/domain/facts/observation.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { beginHistory, foldHistory, judgeEnd } from '../../src/domain/verify/index.ts';
-import type { Unmet } from '../../src/domain/verify/types.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { beginHistory, foldHistory, judgeEnd } from '../../src/domain/verification/index.ts';
+import type { Unmet } from '../../src/domain/verification/types.ts';
 import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
-import { unmetWords } from '../../src/words/runs/end.ts';
+import { unmetWords } from '../../src/messages/runs/end.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import { downgradedAll, plan, requirePlan, stoppedAll } from '../support/planning.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/facts/observation.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import {
   beginHistory,
@@ -9,8 +9,8 @@ import {
   startRecordOf,
   verifyLimitMs,
   type StartRecord,
-} from '../../src/domain/verify/index.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
+} from '../../src/domain/verification/index.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import {

@@ -1,6 +1,6 @@
 /** What a remote text may look like on a screen: nothing that moves the cursor, nothing that can't be seen. */
 import { describe, expect, test } from 'vitest';
-import { visibleLine, visibleLines } from '../../src/domain/base/visible.ts';
+import { visibleLine, visibleLines } from '../../src/domain/common/visible.ts';
 
 /** Written as numbers, so that the file itself hides nothing. */
 function chars(...codePoints: readonly number[]): string {

@@ -1,7 +1,7 @@
 /** A recovery at a terminal beside the service, while the chat in which it was asked for is gone. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { readVersion } from '../../src/cli/version.ts';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { closeAll, clustersFor, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 import { openWindow } from './support/window.ts';

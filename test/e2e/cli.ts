@@ -1,6 +1,6 @@
 /** The built command line as a child process: what a person or another program gets. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { Data } from '../../src/domain/data.ts';
+import type { Data } from '../../src/domain/json-output.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import type { Line } from '../app/world.ts';
 import { ROOT, CLI } from '../support/build.ts';

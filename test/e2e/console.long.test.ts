@@ -2,7 +2,7 @@
 import { describe, expect } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stopRehearsal } from '../../src/rehearsal/ensure.ts';
+import { stopRehearsal } from '../../src/simulator/ensure.ts';
 import { only, dataOf } from '../app/world.ts';
 import { launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';

@@ -1,7 +1,7 @@
 /** The built console, as people and programs use it: pipes, JSON lines, exit codes. What takes a cluster apart is in console.long.test.ts. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { join } from 'node:path';
-import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
 import { only, dataOf } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';

@@ -1,8 +1,8 @@
 /** Whole recoveries while a chat refuses, loses and delays: whoever must know does, and every card ends as the run did. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
-import { requireClusterName } from '../../src/domain/base/ids.ts';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import { requireClusterName } from '../../src/domain/common/ids.ts';
+import { runRehearsal } from '../../src/simulator/run.ts';
 import type { DiscordServer } from '../support/discord/server.ts';
 import type { SlackServer } from '../support/slack/server.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';

@@ -1,6 +1,6 @@
 /** One Lockstep on Slack and Discord at once: a request here, an approval there; two clicks at one moment; one platform that is down. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { runRehearsal } from '../../src/rehearsal/run.ts';
+import { runRehearsal } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import {
   closeAll,

@@ -6,7 +6,7 @@ import { aRig, type Rig } from '../support/engine.ts';
 import { NOW } from '../support/observation.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';
-import { headOf } from '../../src/words/cards/run.ts';
+import { headOf } from '../../src/messages/cards/run.ts';
 
 const HOUR = 3_600_000;
 const STARTS = NOW + 30 * HOUR;

@@ -1,6 +1,6 @@
 /** An approval holds while its plan does: what a crash loop or a busy host blurs is looked at again, what changed is named. */
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { LXD_CATALOGUE } from '../../src/engine/catalogue.ts';
+import { LXD_CATALOGUE } from '../../src/engine/step-catalog.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { reasonInWords } from '../../src/words/runs/reasons.ts';
-import { stepWords } from '../../src/words/runs/step.ts';
+import { reasonInWords } from '../../src/messages/runs/reasons.ts';
+import { stepWords } from '../../src/messages/runs/step.ts';
 import { observationOf, three } from '../support/observation.ts';
 import {
   downgradedAll,

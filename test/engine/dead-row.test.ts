@@ -1,7 +1,7 @@
 /** Break-glass through the engine: the member that was given up is left alone by every step, and is never counted as verified. */
 import { expect, test } from 'vitest';
-import type { BackupPolicy } from '../../src/domain/facts/cluster.ts';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import type { BackupPolicy } from '../../src/domain/observation/cluster.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';

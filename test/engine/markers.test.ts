@@ -1,7 +1,7 @@
 /** A run and its markers: taken before anything else, renewed, given back at every end; somebody else's are never touched. */
 import { describe, expect, test } from 'vitest';
-import { digest } from '../../src/domain/base/digest.ts';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { digest } from '../../src/domain/plan/digest.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aRig, aRigWithOneFile, type Rig } from '../support/engine.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { createOutbox } from '../../src/engine/outbox.ts';
+import { createOutbox } from '../../src/outbox/outbox.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../src/ports/chat.ts';
 import type { CardSubject, Store } from '../../src/ports/store.ts';
 import { aCard, aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.ts';

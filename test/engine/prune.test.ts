@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { prunable } from '../../src/engine/prune.ts';
+import { prunable } from '../../src/engine/completion/prune-backups.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 

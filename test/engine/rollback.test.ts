@@ -1,6 +1,6 @@
 /** Undoing a run through the engine: before LXD took the file it goes, afterwards all members go forward together; never SQL. */
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';

@@ -1,7 +1,7 @@
 /** What a run proved of members is on record as what a look sees is, and the next look goes on from there. */
 import { expect, test } from 'vitest';
-import { recordLook } from '../../src/app/look/findings-memory.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { recordLook } from '../../src/app/status/findings-memory.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { lanesOf } from '../../src/domain/timeline/lanes.ts';
 import { aSubject } from '../report/subjects.ts';
 import { aCluster } from '../support/cluster.ts';

@@ -1,8 +1,8 @@
 /** What the members' answers to the marker's texts mean, one by one and together. */
 import { expect, test } from 'vitest';
-import { requireRunId } from '../../src/domain/base/ids.ts';
-import { runWords } from '../../src/words/runs/run.ts';
-import { createMarkers, type Markers } from '../../src/engine/markers.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
+import { runWords } from '../../src/messages/runs/run.ts';
+import { createMarkers, type Markers } from '../../src/engine/lease/client.ts';
 import type { ExecOutcome } from '../../src/ports/transport.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createFakeTime } from '../support/fake-clock.ts';

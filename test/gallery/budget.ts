@@ -1,9 +1,9 @@
 /** How many lines a card takes on a phone, from the first line to the buttons, and how many it may take. */
-import { assertNever } from '../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../src/domain/common/assert-never.ts';
 import { linesOf, MOST_LINES } from '../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../src/chat/message.ts';
 import { gridLines, listItem } from '../../src/chat/table.ts';
-import { shortTime } from '../../src/words/cards/values.ts';
+import { shortTime } from '../../src/messages/cards/values.ts';
 import { nameOf } from './people.ts';
 import type { Picture } from './picture.ts';
 

@@ -1,7 +1,7 @@
 /** Pictures of looks: status, explanation, check, doctor, help. */
 import { askedMessage, askingMessage } from '../../src/chat/views/status.ts';
 import { absentMessage } from '../../src/chat/views/absent.ts';
-import type { ClusterObservation, LogFact } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation, LogFact } from '../../src/domain/observation/observation.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { downgradedAll, downgradedOne } from '../support/planning.ts';

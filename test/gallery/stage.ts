@@ -3,15 +3,15 @@
  * people would use them. Keeps whatever the app hands to a chat; renders nothing.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
-import { createSurface } from '../../src/app/door/create-surface.ts';
-import { documentCommands } from '../../src/app/line/docs.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
+import { createSurface } from '../../src/app/inbound/create-chat-api.ts';
+import { documentCommands } from '../../src/app/parser/docs.ts';
 import { createPresent } from '../../src/app/run/present.ts';
-import type { AppDeps, DoctorCheck } from '../../src/app/call/deps.ts';
+import type { AppDeps, DoctorCheck } from '../../src/app/context/deps.ts';
 import type { ForeignNote } from '../../src/app/incident/note.ts';
 import type { Message } from '../../src/chat/message.ts';
-import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/facts/cluster.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Person, Platform } from '../../src/domain/policy/person.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { createRunner } from '../../src/engine/runner.ts';

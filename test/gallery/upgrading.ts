@@ -1,7 +1,7 @@
 /** Pictures of an upgrade: the snap on its way to every member, the plan, the run's card in each of its states. */
 import { runMessage } from '../../src/chat/views/run.ts';
 import { abortedMessage, brokenOffMessage } from '../../src/chat/views/staging.ts';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../src/domain/run/run.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { aStaging, withStaged } from '../support/staging.ts';

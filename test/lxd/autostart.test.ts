@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { parseAutostart } from '../../src/lxd/parse/autostart.ts';
-import { AUTOSTART_SQL, MOST_AUTOSTART } from '../../src/lxd/script/autostart.ts';
+import { AUTOSTART_SQL, MOST_AUTOSTART } from '../../src/lxd/probe/autostart.ts';
 
 /** The columns that the statement touches, as LXD 5.0 to 6.9 have them. */
 const TABLES = `

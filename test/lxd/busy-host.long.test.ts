@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { servingMember, type MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];

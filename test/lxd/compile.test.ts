@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import type { StepCall } from '../../src/domain/plan/step.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
-import { compileOffer } from '../../src/lxd/offer-script.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { compileOffer } from '../../src/lxd/probe/update-script.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { BACK_UP, PATCH, REMOVE, RUN, WRITE } from '../support/step-members.ts';
 
 const CALLS: readonly StepCall[] = [

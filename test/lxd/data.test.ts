@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findRelease } from '../../src/domain/facts/release.ts';
+import { findRelease } from '../../src/domain/observation/release.ts';
 import { logPatterns, mislabelledBuilds, releaseTable } from '../../src/lxd/data/index.ts';
 
 test.each(['Failed to begin transaction', 'Failed beginning transaction'])(

@@ -2,7 +2,7 @@
 import { utimesSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
-import { guardText, TAKE_MARKER, takeMarkerText } from '../../src/lxd/texts/marker.ts';
+import { guardText, TAKE_MARKER, takeMarkerText } from '../../src/lxd/shell/lease.ts';
 import { BACK_UP, createStepMembers, lookAt, RUN, runStep, WRITE } from '../support/step-members.ts';
 
 const members = createStepMembers();

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { patchMark, requireRunId } from '../../src/domain/base/ids.ts';
+import { patchMark, requireRunId } from '../../src/domain/common/ids.ts';
 import {
   DROP_MARKER,
   dropMarkerText,
@@ -10,8 +10,8 @@ import {
   TAKE_MARKER,
   takeMarkerText,
   type MarkerClaim,
-} from '../../src/lxd/texts/marker.ts';
-import { PRUNE_BACKUPS, pruneBackupsText } from '../../src/lxd/texts/prune.ts';
+} from '../../src/lxd/shell/lease.ts';
+import { PRUNE_BACKUPS, pruneBackupsText } from '../../src/lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { COMMON, type MemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';

@@ -1,12 +1,12 @@
 /** What the texts for a member call, read out of the texts: the list that the doctor checks is complete, and nothing more. */
 import { expect, test } from 'vitest';
 import type { StepCall } from '../../src/domain/plan/step.ts';
-import { dropMarkerText, takeMarkerText } from '../../src/lxd/texts/marker.ts';
-import { pruneBackupsText } from '../../src/lxd/texts/prune.ts';
+import { dropMarkerText, takeMarkerText } from '../../src/lxd/shell/lease.ts';
+import { pruneBackupsText } from '../../src/lxd/shell/prune.ts';
 import { stageText, stagingProgressText, unstageText } from '../../src/lxd/staging.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { BACK_UP, PATCH, RUN } from '../support/step-members.ts';
 
 /** One of each kind; the compiler asks for a new one. */

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
-import { compileOffer } from '../../src/lxd/offer-script.ts';
+import { compileOffer } from '../../src/lxd/probe/update-script.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseOffer } from '../../src/lxd/parse/offer.ts';
 import type { Parsed } from '../../src/lxd/parse/part.ts';
-import type { Offer } from '../../src/domain/facts/offer.ts';
+import type { Offer } from '../../src/domain/observation/offer.ts';
 import { MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];

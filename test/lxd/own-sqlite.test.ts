@@ -1,11 +1,11 @@
 /** The tables of a member without sqlite3: the snap brings one, and its base the loader that it needs outside of the snap. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { MemberFacts } from '../../src/domain/facts/observation.ts';
+import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
 
 const ROWS = 'id,name,address,schema,api_extensions,heartbeat,state\r\n1,m1,10.0.0.1:8443,73,402,,0\r\n';

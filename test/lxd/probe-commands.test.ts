@@ -4,8 +4,8 @@ import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
-import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { servingMember, type MemberRoot } from '../support/member-root.ts';
 
 const NAMES = releaseTable.extensionNames('5.21.2');

@@ -3,8 +3,8 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
-import type { MemberFacts } from '../../src/domain/facts/observation.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { COMMON, DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];

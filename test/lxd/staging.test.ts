@@ -11,11 +11,11 @@ import { release } from 'node:os';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import type { MemberFacts } from '../../src/domain/facts/observation.ts';
+import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe-script.ts';
+import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import {
   cancelStagingText,
   STAGE,
@@ -27,7 +27,7 @@ import {
   unstageText,
 } from '../../src/lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import { buildLxdBinary } from '../../src/rehearsal/binary.ts';
+import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
 

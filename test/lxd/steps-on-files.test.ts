@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { patchMark } from '../../src/domain/base/ids.ts';
-import { guardedStatement } from '../../src/lxd/verbs/write-patch.ts';
+import { patchMark } from '../../src/domain/common/ids.ts';
+import { guardedStatement } from '../../src/lxd/steps/write-patch.ts';
 import { COMMON, DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, REMOVE, RUN, runStep, WRITE } from '../support/step-members.ts';
 

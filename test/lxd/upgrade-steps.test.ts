@@ -5,7 +5,7 @@ import type { StepCall } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/store.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/shell/store.ts';
 import { unstageText } from '../../src/lxd/staging.ts';
 
 const members = createStepMembers();

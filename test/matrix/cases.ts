@@ -2,7 +2,7 @@
  * Which processes are killed when: the failpoints that the engine has, and delays. Everything is drawn from the seed in one order, so
  * that the same options give the same list and one number names one case.
  */
-import { assertNever } from '../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../src/domain/common/assert-never.ts';
 import { FAILPOINTS, type Failpoint } from '../../src/engine/failpoints.ts';
 import { SITUATIONS, type Situation } from './situations.ts';
 

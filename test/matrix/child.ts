@@ -17,9 +17,9 @@ import { createPresent } from '../../src/app/run/present.ts';
 import { consoleCommand, openLockstep } from '../../src/cli/console.ts';
 import { openSetup } from '../../src/cli/open.ts';
 import { parseOptions } from '../../src/cli/options.ts';
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import { createFailpoints, type Failpoint, FAILPOINTS } from '../../src/engine/failpoints.ts';
-import type { Lockstep } from '../../src/main.ts';
+import type { Lockstep } from '../../src/bootstrap.ts';
 
 export interface HoldPoint {
   readonly failpoint: Failpoint;

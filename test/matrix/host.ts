@@ -3,8 +3,8 @@
  * Writes down every text that reaches a member, gives the cluster's state when asked, and ends with whoever started it.
  */
 import { appendFileSync } from 'node:fs';
-import { runRehearsal, type Rehearsal } from '../../src/rehearsal/run.ts';
-import type { ClusterState } from '../../src/rehearsal/model/types.ts';
+import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
+import type { ClusterState } from '../../src/simulator/model/types.ts';
 
 export type HostOrder =
   | {

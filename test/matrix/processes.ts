@@ -1,6 +1,6 @@
 /** Lockstep's processes on a ground: started, killed where the case says, waited for. Owns their limit and what their ends mean. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { launch, type Ended, type Running } from '../e2e/cli.ts';
 import { isWord } from './buttons.ts';
 import { PROGRAMS } from './build.ts';

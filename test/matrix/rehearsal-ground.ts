@@ -2,10 +2,10 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { layoutOf } from '../../src/rehearsal/host/layout.ts';
-import { configOf, nodesOf } from '../../src/rehearsal/model/tables.ts';
-import type { ClusterState, MemberState } from '../../src/rehearsal/model/types.ts';
-import { COMMON, DATABASE, PATCH_FILE } from '../../src/rehearsal/model/world.ts';
+import { layoutOf } from '../../src/simulator/host/layout.ts';
+import { configOf, nodesOf } from '../../src/simulator/model/tables.ts';
+import type { ClusterState, MemberState } from '../../src/simulator/model/types.ts';
+import { COMMON, DATABASE, PATCH_FILE } from '../../src/simulator/model/world.ts';
 import { PROGRAMS } from './build.ts';
 import { type Ground, type Heard, type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
 import type { HostAnswer, HostOrder } from './host.ts';

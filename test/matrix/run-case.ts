@@ -3,7 +3,7 @@
  * it is at rest. Owns the order of it; what the members saw and how it ended is told by `witness` and `judge`.
  */
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { requireRunId, type RunId } from '../../src/domain/base/ids.ts';
+import { requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { linesOf, type Ended } from '../e2e/cli.ts';
 import { buttonFor, isWord, STOP } from './buttons.ts';

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { ClusterConfig } from '../../src/domain/facts/cluster.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
-import type { MemberObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
+import type { MemberObservation } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createProber, type Prober } from '../../src/probe/probe.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
 import { SILENT } from '../support/silent-log.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
 
 const SERVING = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url));
 const NONE = new Uint8Array();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberObservation } from '../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberObservation } from '../../src/domain/observation/observation.ts';
 import type { ProbeOptions, Prober } from '../../src/probe/probe.ts';
 import { createSharedProber } from '../../src/probe/shared.ts';
 import { aCluster } from '../support/cluster.ts';

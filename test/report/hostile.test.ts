@@ -1,14 +1,14 @@
 /** Hostile text stays text in every export: what is read back is what was written, and the structure around it is whole. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { visibleLine, visibleLines } from '../../src/domain/base/visible.ts';
+import { visibleLine, visibleLines } from '../../src/domain/common/visible.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { CSV_COLUMNS, reportCsv, uncell } from '../../src/report/csv.ts';
 import { reportHtml } from '../../src/report/html.ts';
 import { reportMarkdown } from '../../src/report/markdown.ts';
 import { reportSvg } from '../../src/report/svg/picture.ts';
 import { newIncident } from '../../src/domain/incident/incident.ts';
-import { requireIncidentId } from '../../src/domain/base/ids.ts';
+import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { NOW } from '../support/observation.ts';
 import { allOf, anEntry, aSubject, M1, PROD, readCsv, readMarkdownRows, readMarkup, textIn } from './subjects.ts';
 

@@ -1,8 +1,8 @@
 /** What members did, when the cluster was out, and the axis under it. */
 import { describe, expect, test } from 'vitest';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { impactOf } from '../../src/words/report/sections.ts';
+import { impactOf } from '../../src/messages/report/sections.ts';
 import { lanesOf, lengthOf, outagesOf } from '../../src/domain/timeline/lanes.ts';
 import { ticksOf } from '../../src/report/svg/axis.ts';
 import { picturedRange } from '../../src/report/svg/frame.ts';

@@ -1,5 +1,5 @@
 /** Small subjects for tests of the exports, and readers that take every format apart again. */
-import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { createSubject, type ReportSubject, type SubjectInput } from '../../src/domain/timeline/subject.ts';
 import { anEntry as recorded } from '../support/entry.ts';

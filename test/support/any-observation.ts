@@ -1,6 +1,6 @@
 /** Arbitrary observations for property tests: each fact present, odd or missing, independent of what LXD would really show. */
 import * as fc from 'fast-check';
-import type { LogFact, MemberFacts, NodeRow, NodesTable, Reach } from '../../src/domain/facts/observation.ts';
+import type { LogFact, MemberFacts, NodeRow, NodesTable, Reach } from '../../src/domain/observation/observation.ts';
 import type { BuildName } from './builds.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 import { NOW } from './observation.ts';

@@ -1,8 +1,8 @@
 /** Somebody who types in Slack, over the app alone: what would be posted comes back. */
 import { setImmediate } from 'node:timers/promises';
 import { COMMANDS } from '../../commands/index.ts';
-import type { AppDeps } from '../../src/app/call/deps.ts';
-import { createInbound } from '../../src/app/door/inbound.ts';
+import type { AppDeps } from '../../src/app/context/deps.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
 
 export function createAsker(deps: AppDeps): (line: string) => Promise<readonly Rendered[]> {

@@ -1,6 +1,6 @@
 /** Builders for configuration and people, so that a test says only what it is about. */
-import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/facts/cluster.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/observation/cluster.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Person } from '../../src/domain/policy/person.ts';
 
 function aMember(name: string, index = 1): Member {

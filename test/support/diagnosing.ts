@@ -1,14 +1,14 @@
 /** Diagnose what a spec describes, and pick findings out of it. */
-import { diagnose } from '../../src/domain/diagnose/index.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import { actOf, causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
-import { evidenceWords } from '../../src/words/evidence.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { actOf, causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
+import { evidenceWords } from '../../src/messages/evidence.ts';
 import { observationOf } from './observation.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { phraseText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/common/rich-text.ts';
 
 export function evidenceInWords({ says, ...one }: Evidence) {
   return { ...one, text: evidenceWords({ says }) };

@@ -1,14 +1,14 @@
 /** An engine over a fake cluster, a fake clock and a store in memory, with a run that is drafted and approved as the app does it. */
-import { checkApprovals } from '../../src/app/call/givers.ts';
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { BackupPolicy } from '../../src/domain/facts/cluster.ts';
-import type { RunId } from '../../src/domain/base/ids.ts';
+import { checkApprovals } from '../../src/app/run/approvers.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import type { BackupPolicy } from '../../src/domain/observation/cluster.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import { newRun } from '../../src/domain/run/new-run.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 import type { Undo } from '../../src/domain/plan/effects.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../src/engine/failpoints.ts';

@@ -2,8 +2,8 @@
  * A cluster of three for the engine's tests: members with a daemon, a row and perhaps a patch file, that behave as LXD does after a
  * downgrade (lxd-facts §1, §10). Answers step texts and probes; single answers can be lost, refused or made to fail.
  */
-import { patchMark } from '../../src/domain/base/ids.ts';
-import type { ClusterObservation, NodeRow } from '../../src/domain/facts/observation.ts';
+import { patchMark } from '../../src/domain/common/ids.ts';
+import type { ClusterObservation, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { StepKind } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
 import { act, isDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
@@ -14,7 +14,7 @@ import type { Catalogue } from '../../src/engine/deps.ts';
 import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { observationOf, UNREACHABLE } from './observation.ts';
 import { aSnap } from './member-facts.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/texts/store.ts';
+import { KEEP_STORE_CLOSED } from '../../src/lxd/shell/store.ts';
 
 const HIGH = 402;
 const HEARTBEAT_MS = 10_000;

@@ -2,7 +2,7 @@
  * What the members of the fake cluster do: a step takes effect, daemons start, take a patch file, write their own row and compare
  * it with all others, as LXD before the upstream fix does (lxd-facts §0, §1, §10).
  */
-import { assertNever } from '../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../src/domain/common/assert-never.ts';
 import type { PatchParams, StepCall } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
 import type { DaemonState, MemberSpec } from './observation-spec.ts';

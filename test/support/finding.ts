@@ -1,7 +1,7 @@
 /** A finding of any kind, for those who decide by kind, severity and members. It has no words. */
 import type { Finding, Severity } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
-import { requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../src/domain/common/ids.ts';
 
 export function aFinding(kind: FindingKind, severity: Severity, ...names: readonly string[]): Finding {
   const members = names.map(requireMemberName);

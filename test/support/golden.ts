@@ -2,21 +2,21 @@
  * Golden files for diagnosis and planning. Decisions and wording are kept apart: a decision golden contains codes, members and
  * values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct message once.
  */
-import { phraseText } from '../../src/domain/base/phrase.ts';
-import { checkMove, type CheckAnswer } from '../../src/domain/diagnose/check-move.ts';
-import { diagnose, type Diagnosis } from '../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import { phraseText } from '../../src/domain/common/rich-text.ts';
+import { checkMove, type CheckAnswer } from '../../src/domain/diagnosis/check-move.ts';
+import { diagnose, type Diagnosis } from '../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Finding, FindingWay } from '../../src/domain/finding/finding.ts';
-import { commandWords } from '../../src/domain/finding/way.ts';
+import { commandWords } from '../../src/domain/finding/remediation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { Answer } from '../../src/domain/planner/answer.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
-import { evidenceWords } from '../../src/words/evidence.ts';
-import { causeOf, nextOf, titleOf } from '../../src/words/findings/index.ts';
-import { checkWords } from '../../src/words/move-verdicts.ts';
-import { plannedInWords } from '../../src/words/planned.ts';
-import { planWords } from '../../src/words/plans/index.ts';
-import { stageTitle } from '../../src/words/plans/stages.ts';
+import { evidenceWords } from '../../src/messages/evidence.ts';
+import { causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
+import { checkWords } from '../../src/messages/move-verdicts.ts';
+import { plannedInWords } from '../../src/messages/planned.ts';
+import { planWords } from '../../src/messages/plans/index.ts';
+import { stageTitle } from '../../src/messages/plans/stages.ts';
 import { plan } from './planning.ts';
 import { RELEASES } from './releases.ts';
 

@@ -7,7 +7,7 @@ import {
   requireRunId,
   type MemberName,
   type RunId,
-} from '../../src/domain/base/ids.ts';
+} from '../../src/domain/common/ids.ts';
 import { newIncident, type Incident } from '../../src/domain/incident/incident.ts';
 import type { Run, RunState, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';

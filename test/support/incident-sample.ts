@@ -2,7 +2,7 @@
  * A long night, made up but as the record would have it: five members, three hours, about four hundred entries, two runs of which
  * the first was aborted. For tests of the exports, the gallery and the benchmark; the same values at every call.
  */
-import { createPicture } from '../../src/adapters/picture/resvg.ts';
+import { createPicture } from '../../src/adapters/image/resvg.ts';
 import { entryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { reportHtml } from '../../src/report/html.ts';

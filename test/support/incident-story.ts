@@ -1,5 +1,5 @@
 /** What happened in the made-up incident, entry by entry. */
-import type { RunId } from '../../src/domain/base/ids.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
 import type { MemberState, NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { ALICE, at, BOB, FIRST, INCIDENT, MEMBERS, SECOND, STEPS } from './incident-cast.ts';
 

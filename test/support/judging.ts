@@ -1,11 +1,11 @@
 /** The end of a recovery of three members to 387, as good as it can be; a test says what differs and reads what is missing. */
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import type { Diagnosis } from '../../src/domain/diagnose/types.ts';
-import type { ClusterListEntry, ClusterObservation } from '../../src/domain/facts/observation.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import type { Diagnosis } from '../../src/domain/diagnosis/types.ts';
+import type { ClusterListEntry, ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { judgeEnd, type Unmet, type VerifyHistory } from '../../src/domain/verify/index.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { unmetWords } from '../../src/words/runs/end.ts';
+import { judgeEnd, type Unmet, type VerifyHistory } from '../../src/domain/verification/index.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { unmetWords } from '../../src/messages/runs/end.ts';
 import { NOW, observationOf } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { downgradedAll, plan, requirePlan } from './planning.ts';

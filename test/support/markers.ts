@@ -1,5 +1,5 @@
 /** Markers in memory: who holds which member, for engines that share a cluster. Counts what was asked. */
-import type { Markers } from '../../src/engine/markers.ts';
+import type { Markers } from '../../src/engine/lease/client.ts';
 import type { Clock } from '../../src/ports/system.ts';
 import { LOST } from './order-text.ts';
 

@@ -1,5 +1,5 @@
 /** The facts of one member that follow from its build and the state of its daemon; used by `observationOf`. */
-import { saidIn } from '../../src/lxd/parse/said.ts';
+import { saidIn } from '../../src/lxd/parse/raw-output.ts';
 import type {
   LogFact,
   MemberFacts,
@@ -7,7 +7,7 @@ import type {
   ReadyAnswer,
   SnapFacts,
   UnitFacts,
-} from '../../src/domain/facts/observation.ts';
+} from '../../src/domain/observation/observation.ts';
 import { BUILDS, type Build } from './builds.ts';
 import { addressOf, binaryOf, type DaemonState, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 

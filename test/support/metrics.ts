@@ -1,6 +1,6 @@
 /** A registry that has seen one of everything, and what it says then. */
 import { createRegistry, type Figures } from '../../src/adapters/metrics/registry.ts';
-import { requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { LookFigures } from '../../src/ports/metrics.ts';
 
 /** ms UTC. */

@@ -1,5 +1,5 @@
 /** Members that are to be brought to one build: the clusters, and the two strategies that do it. */
-import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/facts/observation.ts';
+import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/observation/observation.ts';
 import type { Planned } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from './builds.ts';

@@ -3,8 +3,8 @@
  * gives each member a build, a state of its daemon and a row; facts that follow from those (ready answer, log, table) are derived
  * here as LXD behaves (lxd-facts §3), and `facts` overrides any of them.
  */
-import { saidIn } from '../../src/lxd/parse/said.ts';
-import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/base/ids.ts';
+import { saidIn } from '../../src/lxd/parse/raw-output.ts';
+import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type {
   ClusterObservation,
   LogFact,
@@ -12,7 +12,7 @@ import type {
   NodeRow,
   NodesTable,
   Reach,
-} from '../../src/domain/facts/observation.ts';
+} from '../../src/domain/observation/observation.ts';
 import { BUILDS } from './builds.ts';
 import { factsOf } from './member-facts.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';

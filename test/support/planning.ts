@@ -1,20 +1,20 @@
 /** Observation → diagnosis → plan in one call, with the scenarios that several suites share. */
-import { diagnose } from '../../src/domain/diagnose/index.ts';
-import { requireRunId } from '../../src/domain/base/ids.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
+import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan, Planned } from '../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
 import type { Answer } from '../../src/domain/planner/answer.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/verbs/index.ts';
-import { plannedInWords } from '../../src/words/planned.ts';
-import { followUpWords, planWords, type PlanWords } from '../../src/words/plans/index.ts';
-import { stageTitle } from '../../src/words/plans/stages.ts';
+import { VERBS } from '../../src/lxd/steps/index.ts';
+import { plannedInWords } from '../../src/messages/planned.ts';
+import { followUpWords, planWords, type PlanWords } from '../../src/messages/plans/index.ts';
+import { stageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from './cluster.ts';
 import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { phraseText } from '../../src/domain/base/phrase.ts';
+import { phraseText } from '../../src/domain/common/rich-text.ts';
 
 export const RUN = requireRunId('rtest01');
 

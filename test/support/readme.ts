@@ -2,23 +2,23 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
-import { documentCommands } from '../../src/app/line/docs.ts';
+import { documentCommands } from '../../src/app/parser/docs.ts';
 import { usageText } from '../../src/cli/usage.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';
-import { PROBLEM_CODES } from '../../src/domain/base/problem.ts';
+import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { SCENARIOS } from '../../src/rehearsal/scenarios.ts';
+import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
-import { withoutWords } from '../../src/words/answers/doctor.ts';
+import { withoutWords } from '../../src/messages/answers/doctor.ts';
 import { schemaRows } from './schema-rows.ts';
 
-const DATA = fileURLToPath(new URL('../../src/domain/data.ts', import.meta.url));
+const DATA = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));
 
 function codes(values: readonly string[]): string {
   return values.map((value) => `\`${value}\``).join(' ');
@@ -56,7 +56,7 @@ function commandsInFull(): string {
   return parts.join('\n\n');
 }
 
-/** The interfaces of `src/domain/data.ts` as they stand there, without the words that only a compiler needs. */
+/** The interfaces of `src/domain/json-output.ts` as they stand there, without the words that only a compiler needs. */
 function dataInterfaces(): string {
   const source = readFileSync(DATA, 'utf8');
   const from = source.indexOf('export type DaemonWord');

@@ -2,7 +2,7 @@
  * A release table for tests: the counts, schemas and fix flags of real LXD releases (read from LXD's tags, August 2026), with
  * made-up extension names that keep what matters: append-only inside an LTS series, another lineage outside it.
  */
-import type { Release, ReleaseTable } from '../../src/domain/facts/release.ts';
+import type { Release, ReleaseTable } from '../../src/domain/observation/release.ts';
 
 type Line = readonly [version: string, series: string, extensions: number, schema: number, hasFix: boolean];
 

@@ -1,5 +1,5 @@
 /** A member on which a build lies ready for an upgrade. */
-import type { StagedFacts } from '../../src/domain/facts/observation.ts';
+import type { StagedFacts } from '../../src/domain/observation/observation.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { NOW } from './observation.ts';
 import type { MemberSpec } from './observation-spec.ts';

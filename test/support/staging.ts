@@ -1,8 +1,8 @@
 /** A store that has a newer LXD, and members that take it: what an upgrade asks for before there is a plan. */
-import type { AppDeps } from '../../src/app/call/deps.ts';
-import type { ClusterObservation } from '../../src/domain/facts/observation.ts';
-import type { OfferAnswer } from '../../src/domain/facts/offer.ts';
-import type { Session, Staging } from '../../src/domain/facts/staging.ts';
+import type { AppDeps } from '../../src/app/context/deps.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
+import type { Session, Staging } from '../../src/domain/observation/staging.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { binaryOf } from './observation-spec.ts';
 import { staged } from './staged.ts';

@@ -1,5 +1,5 @@
 /** Steps on a member that is a directory: run a step's text or its look, and read what it said. */
-import { requireRunId } from '../../src/domain/base/ids.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { PatchParams, StepCall } from '../../src/domain/plan/step.ts';
 import { compileLook, compileStep } from '../../src/lxd/compile.ts';
 import { parseLook, parseStepResult, type StepResult, type Verdict } from '../../src/lxd/step-result.ts';

@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { lstatSync, writeFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
 import { basename, join } from 'node:path';
-import type { Problem } from '../../domain/base/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import type { ChatPort } from '../../ports/chat.ts';
-import { ATTACH_FAULTS } from '../../words/cli/terminal.ts';
+import { ATTACH_FAULTS } from '../../messages/cli/terminal.ts';
 import { CONSOLE_ADDRESS, type ConsoleBackend } from './session.ts';
 import { listenTo, meetingPlace, say, type FromConsole, type FromService, type Handled, type Typed } from './wire.ts';
 

@@ -3,9 +3,9 @@
  * edit does not print the whole card again: a screen shows the card of a run that goes on as it is, elsewhere a line says what is new.
  */
 import type { Action } from '../../chat/message.ts';
-import type { Data, RunData } from '../../domain/data.ts';
+import type { Data, RunData } from '../../domain/json-output.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { RUN_WORDS, STEP_SIGN } from '../../words/cards/values.ts';
+import { RUN_WORDS, STEP_SIGN } from '../../messages/cards/values.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { visibleLine } from '../../chat/visible.ts';

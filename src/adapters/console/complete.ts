@@ -1,6 +1,6 @@
 /** TAB: the commands, then clusters, options and their values, out of the definitions. Pure. */
-import { assertNever } from '../../domain/base/assert-never.ts';
-import type { Command, ParamType } from '../../app/call/registry.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { Command, ParamType } from '../../app/parser/command-definition.ts';
 
 export interface CompletionSource {
   readonly commands: readonly Command[];

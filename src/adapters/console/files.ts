@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Block, Message } from '../../chat/message.ts';
 import type { FilePart } from '../../ports/chat.ts';
-import { fileWords, notKeptWords } from '../../words/cli/terminal.ts';
+import { fileWords, notKeptWords } from '../../messages/cli/terminal.ts';
 
 /** The message with the path of each file as small print. Without a directory, files are named and not kept. */
 export function withFiles(message: Message, files: readonly FilePart[], directory: string | null): Message {

@@ -5,7 +5,7 @@
  */
 import { createInterface, type Interface, type Key } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { howToLeaveWords, noLongerWaitingWords, nothingDoneWords } from '../../words/cli/terminal.ts';
+import { howToLeaveWords, noLongerWaitingWords, nothingDoneWords } from '../../messages/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
 import { complete, type CompletionSource } from './complete.ts';
 import type { TerminalOutput } from './output.ts';

@@ -4,8 +4,8 @@
  * card says it, and neither is what a button of the card would show.
  */
 import type { Message } from '../../chat/message.ts';
-import { describeSoFar } from '../../words/cards/values.ts';
-import type { Data } from '../../domain/data.ts';
+import { describeSoFar } from '../../messages/cards/values.ts';
+import type { Data } from '../../domain/json-output.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';

@@ -2,10 +2,10 @@
  * Message → lines of a terminal. Owns layout only; all text passes the escaper, colour is the style's. A message without blocks is
  * just its summary. Buttons are numbered choices.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Block, Inline, Message } from '../../chat/message.ts';
 import { visibleLine, visibleLines } from '../../chat/visible.ts';
-import { SEVERITY_SIGN, shortTime } from '../../words/cards/values.ts';
+import { SEVERITY_SIGN, shortTime } from '../../messages/cards/values.ts';
 import { padTo, widthOf } from '../../chat/columns.ts';
 import { unbroken, wrap } from './columns.ts';
 import type { Style } from './style.ts';

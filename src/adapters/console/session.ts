@@ -2,14 +2,14 @@
  * A console session: lines in, commands and presses out, as one person at a time. Owns `/as`, the numbers that press buttons, and
  * when a line is complete: its answer is out, the outbox is empty, and no run of this process is being worked on.
  */
-import type { HandleInbound, Inbound } from '../../app/door/inbound.ts';
+import type { HandleInbound, Inbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
-import type { RunId } from '../../domain/base/ids.ts';
+import type { RunId } from '../../domain/common/ids.ts';
 import type { Person } from '../../domain/policy/person.ts';
-import type { Problem } from '../../domain/base/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
-import { TYPED_FAULTS } from '../../words/cli/terminal.ts';
+import { TYPED_FAULTS } from '../../messages/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
 import { orStopped } from '../../ports/abortable.ts';
 

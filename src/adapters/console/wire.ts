@@ -7,11 +7,11 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { Message } from '../../chat/message.ts';
-import type { Data } from '../../domain/data.ts';
-import type { RunId } from '../../domain/base/ids.ts';
+import type { Data } from '../../domain/json-output.ts';
+import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { isPersonName } from './session.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 /** Only its owner may enter it: whoever reaches the socket is the service's own user, or root. */
 export function meetingPlace(dataDir: string): { readonly directory: string; readonly socket: string } {

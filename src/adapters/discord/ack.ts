@@ -12,7 +12,7 @@ import {
   type MessageContextMenuCommandInteraction,
   type ModalSubmitInteraction,
 } from 'discord.js';
-import type { Fields as Given } from '../../app/line/parse-fields.ts';
+import type { Fields as Given } from '../../app/parser/parse-fields.ts';
 import type { Payload } from './render.ts';
 import type { Ack } from './replies.ts';
 

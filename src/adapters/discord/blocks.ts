@@ -3,15 +3,15 @@
  * are left to `render.ts`, which knows the files.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { shortTime } from '../../words/cards/values.ts';
+import { shortTime } from '../../messages/cards/values.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { cut } from '../kit/cut.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { cut } from '../chat-common/cut.ts';
 import type { Atom, Part } from './clamp.ts';
 import { boldText, escapeLine, escapeText, fenceLines, guardLine, monoText } from './escape.ts';
 import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
-import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
+import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 const PERSON = /^discord:(\d{5,20})$/;
 const ROLE = /^discord:role:(\d{5,20})$/;

@@ -5,8 +5,8 @@
 import { ButtonStyle, ComponentType, type APIActionRowComponent, type APIButtonComponent } from 'discord.js';
 import type { Action } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { cut } from '../kit/cut.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { cut } from '../chat-common/cut.ts';
 import { COMPONENT } from './limits.ts';
 
 /** What a click or a form begins with; the token follows. */

@@ -2,10 +2,10 @@
  * The budget of one message: parts are made shorter, largest first, until they fit; what fell off is returned in words, and the
  * message shows it. Pure; knows no Discord syntax beyond the length of a fence. The last part (what to type next) is never dropped.
  */
-import { fit, type Scale, type Work } from '../kit/budget.ts';
-import { FENCE_COST, fencedText, keepLines, type Fenced } from '../kit/fenced.ts';
+import { fit, type Scale, type Work } from '../chat-common/budget.ts';
+import { FENCE_COST, fencedText, keepLines, type Fenced } from '../chat-common/fenced.ts';
 import { cutEscaped, escapeLine, guardLine } from './escape.ts';
-import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
+import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 export type Part = { readonly kind: 'text'; readonly atoms: readonly Atom[] } | Fenced;
 

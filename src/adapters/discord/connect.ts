@@ -3,14 +3,14 @@
  * there, and trying again with a new client where the library gives up. Resuming a dropped session is the library's own.
  */
 import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from 'discord.js';
-import type { Started } from '../../app/door/surface.ts';
+import type { Started } from '../../app/inbound/chat-api.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { cut } from '../kit/cut.ts';
+import { cut } from '../chat-common/cut.ts';
 import { restOptions, type RestOptions } from './api.ts';
 import { codeOf, statusOf } from './errors.ts';
-import { TOKEN_REFUSED } from '../../words/discord/refusals.ts';
-import { DISCORD_CONNECTION } from '../../words/discord/connection.ts';
+import { TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
+import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
 export interface ConnectOptions {
   readonly token: string;

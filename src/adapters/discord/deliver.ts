@@ -5,17 +5,17 @@
 import type { Action } from '../../chat/message.ts';
 import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../kit/bounded.ts';
+import { createBounded, type Bounded } from '../chat-common/bounded.ts';
 import type { Api } from './api.ts';
 import { bodyOf, referenceOf, saysTheSame, uniqueOf } from './body.ts';
 import { codeOf, failureOf, isRefused, wayRound } from './errors.ts';
-import type { Attempt } from '../../words/discord/refusals.ts';
+import type { Attempt } from '../../messages/discord/refusals.ts';
 import { sendFitting } from './fitting.ts';
 import { CODES } from './refusals.ts';
 import { renderPayload } from './render.ts';
 import type { Replies } from './replies.ts';
 import { createThreads, type Spot, type Threads } from './threads.ts';
-import { createWaysRound, type WaysRound } from './ways-round.ts';
+import { createWaysRound, type WaysRound } from './fallback.ts';
 
 export interface Delivering {
   post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery>;

@@ -3,16 +3,16 @@
  * that fails says what to click. Owns the order; resolves, never rejects.
  */
 import { ChannelType, type APIChannel, type APIGuildMember, type APIRole } from 'discord.js';
-import type { DoctorCheck } from '../../app/call/deps.ts';
+import type { DoctorCheck } from '../../app/context/deps.ts';
 import type { Api } from './api.ts';
 import { codeOf, failureOf, statusOf } from './errors.ts';
 import { inviteUrl, mayMentionAll, missingPermissions } from './permissions.ts';
 import { CODES } from './refusals.ts';
-import { NO_SERVER, TOKEN_REFUSED } from '../../words/discord/refusals.ts';
+import { NO_SERVER, TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
 import type { CommandJson } from './registration.ts';
 import { differingCommands } from './sync.ts';
-import { findOurs } from './twins.ts';
-import { twinsNext, DISCORD_DOCTOR } from '../../words/discord/doctor.ts';
+import { findOurs } from './duplicate-commands.ts';
+import { twinsNext, DISCORD_DOCTOR } from '../../messages/discord/doctor.ts';
 
 export interface CheckDeps {
   readonly api: Api;

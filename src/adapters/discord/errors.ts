@@ -5,11 +5,11 @@
  */
 import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
 import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../kit/cut.ts';
-import { passing, type Failure } from '../kit/refusals.ts';
+import { cut } from '../chat-common/cut.ts';
+import { passing, type Failure } from '../chat-common/refusals.ts';
 import { REFUSALS, type WayRound } from './refusals.ts';
-import { TOKEN_REFUSED, type Attempt } from '../../words/discord/refusals.ts';
-import { DISCORD_CONNECTION } from '../../words/discord/connection.ts';
+import { TOKEN_REFUSED, type Attempt } from '../../messages/discord/refusals.ts';
+import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
 /** Discord refuses a good token now and then (discord.js#10958), and counts what comes with a bad one: soon, not at once. */
 const TOKEN_PAUSE_MS = 5_000;

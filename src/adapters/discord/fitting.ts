@@ -4,9 +4,9 @@
  */
 import type { Rendered } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { insist } from '../kit/insist.ts';
+import { insist } from '../chat-common/insist.ts';
 import { codeOf, failureOf, wayRound } from './errors.ts';
-import type { Attempt } from '../../words/discord/refusals.ts';
+import type { Attempt } from '../../messages/discord/refusals.ts';
 
 export function sendFitting<T>(
   { log, attempt }: { readonly log: Log; readonly attempt: Attempt },

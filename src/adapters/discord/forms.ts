@@ -3,13 +3,13 @@
  * forms and their fields. Pure; the choices of a list come in as values.
  */
 import { LabelBuilder, ModalBuilder, StringSelectMenuBuilder, TextInputBuilder, TextInputStyle } from 'discord.js';
-import type { Fields as Given } from '../../app/line/parse-fields.ts';
-import type { Param } from '../../app/call/registry.ts';
-import type { Choice, CommandShape } from '../../app/door/surface.ts';
+import type { Fields as Given } from '../../app/parser/parse-fields.ts';
+import type { Param } from '../../app/parser/command-definition.ts';
+import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Ask } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../kit/cut.ts';
-import { givenIn, hasForm, LONGEST_TEXT, offered } from '../kit/forms.ts';
+import { cut } from '../chat-common/cut.ts';
+import { givenIn, hasForm, LONGEST_TEXT, offered } from '../chat-common/forms.ts';
 import { stepId, readStep } from './buttons.ts';
 import { COMPONENT } from './limits.ts';
 

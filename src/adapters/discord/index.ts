@@ -4,10 +4,10 @@
  */
 import { setMaxListeners } from 'node:events';
 import { Events, Status, type Client } from 'discord.js';
-import type { CommandShape, ChatAdapter, Surface } from '../../app/door/surface.ts';
+import type { CommandShape, ChatAdapter, Surface } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import { createBounded } from '../kit/bounded.ts';
+import { createBounded } from '../chat-common/bounded.ts';
 import { createApi, type Api, type RestOptions } from './api.ts';
 import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { createConnection, type ConnectOptions } from './connect.ts';
@@ -18,9 +18,9 @@ import { createReplies } from './replies.ts';
 import { registrationJson } from './registration.ts';
 import { rolesNow } from './roles-now.ts';
 import { syncCommands, type Synced } from './sync.ts';
-import { clearOurs, findOurs, type Scope } from './twins.ts';
-import { twinsNext } from '../../words/discord/doctor.ts';
-import { createWhereabouts } from './whereabouts.ts';
+import { clearOurs, findOurs, type Scope } from './duplicate-commands.ts';
+import { twinsNext } from '../../messages/discord/doctor.ts';
+import { createWhereabouts } from './channel-resolver.ts';
 
 export interface DiscordOptions {
   readonly token: string;

@@ -11,13 +11,13 @@ import {
   type Interaction,
   type ModalSubmitInteraction,
 } from 'discord.js';
-import type { Inbound } from '../../app/door/inbound.ts';
-import type { Surface } from '../../app/door/surface.ts';
+import type { Inbound } from '../../app/inbound/inbound.ts';
+import type { Surface } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../kit/bounded.ts';
-import { cut } from '../kit/cut.ts';
-import { createUnderWay } from '../kit/under-way.ts';
+import { createBounded, type Bounded } from '../chat-common/bounded.ts';
+import { cut } from '../chat-common/cut.ts';
+import { createUnderWay } from '../chat-common/under-way.ts';
 import { ackOf, fieldsOf, givenOf, type Answerable } from './ack.ts';
 import { confirmButton, readConfirmed, readStep, type Step } from './buttons.ts';
 import { codeOf } from './errors.ts';
@@ -28,7 +28,7 @@ import { addressOf, personOf, type Where } from './people.ts';
 import { CODES } from './refusals.ts';
 import type { Replies, Reply } from './replies.ts';
 import { choicesOf, suggestFields, suggestInTime } from './suggestions.ts';
-import { DISCORD_APP } from '../../words/discord/app.ts';
+import { DISCORD_APP } from '../../messages/discord/app.ts';
 
 export interface IngressDeps {
   readonly surface: Surface;

@@ -3,8 +3,8 @@
  * numbers: https://discord.com/developers/docs/topics/opcodes-and-status-codes#json (August 2026), of them those that the routes which
  * Lockstep uses can answer. A number that does not stand here is never final.
  */
-import { tableOf, type Refusal, type Row } from '../kit/refusals.ts';
-import { DISCORD_REFUSALS, type Attempt } from '../../words/discord/refusals.ts';
+import { tableOf, type Refusal, type Row } from '../chat-common/refusals.ts';
+import { DISCORD_REFUSALS, type Attempt } from '../../messages/discord/refusals.ts';
 
 /**
  * `answer`: the bot may not write there, the command itself can still be answered. `channel`: only the thread takes nothing.

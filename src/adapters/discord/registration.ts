@@ -12,12 +12,12 @@ import {
   type RESTPostAPIApplicationCommandsJSONBody,
   type SlashCommandSubcommandBuilder,
 } from 'discord.js';
-import type { CommandShape } from '../../app/door/surface.ts';
-import type { Param } from '../../app/call/registry.ts';
-import { cut } from '../kit/cut.ts';
-import { LONGEST_TEXT } from '../kit/forms.ts';
+import type { CommandShape } from '../../app/inbound/chat-api.ts';
+import type { Param } from '../../app/parser/command-definition.ts';
+import { cut } from '../chat-common/cut.ts';
+import { LONGEST_TEXT } from '../chat-common/forms.ts';
 import { COMMAND } from './limits.ts';
-import { DISCORD_APP } from '../../words/discord/app.ts';
+import { DISCORD_APP } from '../../messages/discord/app.ts';
 
 export const SLASH_NAME = 'lxd';
 export const NOTE_NAME = DISCORD_APP.noteCommand();

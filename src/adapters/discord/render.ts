@@ -5,16 +5,16 @@
 import type { APIActionRowComponent, APIButtonComponent, APIEmbed } from 'discord.js';
 import type { Block, Message, Tone } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import type { Data } from '../../domain/data.ts';
+import type { Data } from '../../domain/json-output.ts';
 import type { FilePart, Rendered } from '../../ports/chat.ts';
-import { cut } from '../kit/cut.ts';
-import { signed } from '../kit/first-line.ts';
+import { cut } from '../chat-common/cut.ts';
+import { signed } from '../chat-common/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clamp, type Part } from './clamp.ts';
 import { cutEscaped, escapeLine, monoText } from './escape.ts';
 import { FILE_BYTES, MESSAGE } from './limits.ts';
-import { DISCORD_DELIVERY } from '../../words/discord/delivery.ts';
+import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 export interface Payload {
   readonly content: string;

@@ -1,10 +1,10 @@
 /** Choices while somebody types: from the app, in time, within Discord's limits. An error or a slow answer is an empty list. */
 import type { ApplicationCommandOptionChoiceData } from 'discord.js';
-import type { Choice, CommandShape, SuggestRequest, Surface } from '../../app/door/surface.ts';
+import type { Choice, CommandShape, SuggestRequest, Surface } from '../../app/inbound/chat-api.ts';
 import { visibleLine } from '../../chat/visible.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { cut } from '../kit/cut.ts';
+import { cut } from '../chat-common/cut.ts';
 import { COMMAND, COMPONENT, INTERACTION } from './limits.ts';
 
 interface SuggestDeps {

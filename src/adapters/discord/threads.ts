@@ -5,8 +5,8 @@
 import { visibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../kit/bounded.ts';
-import { cut } from '../kit/cut.ts';
+import { createBounded, type Bounded } from '../chat-common/bounded.ts';
+import { cut } from '../chat-common/cut.ts';
 import type { Api } from './api.ts';
 import { codeOf, wayRound } from './errors.ts';
 import { unescape } from './escape.ts';

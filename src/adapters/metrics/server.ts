@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { Log, Timers } from '../../ports/system.ts';
-import { notReadWords, onlyReadWords } from '../../words/cli/service.ts';
+import { notReadWords, onlyReadWords } from '../../messages/cli/service.ts';
 
 export interface Page {
   readonly status: 200 | 503;

@@ -8,7 +8,7 @@ import { webApi, type Logger } from '@slack/bolt';
 import { uploadLimitMs } from '../../chat/upload.ts';
 import type { FilePart } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
-import { isRecord } from '../../domain/base/json.ts';
+import { isRecord } from '../../domain/common/json.ts';
 import type { Json } from './json.ts';
 
 export interface SlackApi {

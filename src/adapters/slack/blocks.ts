@@ -4,14 +4,14 @@
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { visibleLine } from '../../chat/visible.ts';
-import { shortTime } from '../../words/cards/values.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { cut } from '../kit/cut.ts';
+import { shortTime } from '../../messages/cards/values.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { cut } from '../chat-common/cut.ts';
 import type { Part } from './clamp.ts';
 import { boldText, escapeText, fenceLines, guardLine, linkTarget, monoText } from './escape.ts';
 import { TABLE_COLUMNS } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 const PERSON = /^slack:([UW][A-Z0-9]{1,20})$/;
 const GROUP = /^slack:group:(S[A-Z0-9]{1,20})$/;

@@ -7,7 +7,7 @@ import type { Action, Ask } from '../../chat/message.ts';
 import { plainText } from './escape.ts';
 import { BUTTON } from './limits.ts';
 import type { Json } from './json.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 const PRESS = /^(press|ask):\d{1,3}:(.+)$/s;
 

@@ -2,12 +2,12 @@
  * The budget of one message: every part within its own ceiling, then the largest made shorter until all of it fits. What fell off is
  * returned in words, and the message shows it. Pure. The last part (what to type next) is never dropped.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { fit, type Scale, type Work } from '../kit/budget.ts';
-import { FENCE_COST, fencedText, keepLines, type Fenced } from '../kit/fenced.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { fit, type Scale, type Work } from '../chat-common/budget.ts';
+import { FENCE_COST, fencedText, keepLines, type Fenced } from '../chat-common/fenced.ts';
 import { cutEscaped } from './escape.ts';
 import { MESSAGE } from './limits.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 export type Part =
   | { readonly kind: 'header'; readonly text: string }

@@ -4,15 +4,15 @@
  * reconnects is a rejection that nobody can catch and that would end the process.
  */
 import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
-import type { Started } from '../../app/door/surface.ts';
+import type { Started } from '../../app/inbound/chat-api.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import type { Failure } from '../kit/refusals.ts';
+import type { Failure } from '../chat-common/refusals.ts';
 import { clientOptions, type SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { stringOf } from './json.ts';
 import { EVENTS_PATH } from './registration.ts';
 import { createSocketLink, SocketRefused, type Link } from './socket.ts';
-import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
+import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
 /** How Slack reaches us. */
 export type Receive =

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded } from '../kit/bounded.ts';
+import { createBounded } from '../chat-common/bounded.ts';
 import type { SlackApi } from './api.ts';
 import { codeOf, failureOf, isRefused, wayRound } from './errors.ts';
 import { sendFiles } from './files.ts';
@@ -15,8 +15,8 @@ import { postOnce } from './posting.ts';
 import type { Replies } from './replies.ts';
 import type { Threads } from './threads.ts';
 import { withMentions } from './typable.ts';
-import { createWaysRound, inThread, isOnce, splitId, threadOf } from './ways-round.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { createWaysRound, inThread, isOnce, splitId, threadOf } from './fallback.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 export interface DeliverOptions {
   readonly api: SlackApi;

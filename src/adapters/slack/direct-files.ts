@@ -13,7 +13,7 @@ import { failureOf } from './errors.ts';
 import { cutEscaped, monoText } from './escape.ts';
 import { sendFiles } from './files.ts';
 import { stringOf } from './json.ts';
-import { otherWayToFiles, SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { otherWayToFiles, SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 /** Why there is no thread for them. */
 export type NoThread = 'private' | 'not-a-member';

@@ -1,15 +1,15 @@
 /**
  * `doctor` for Slack: token, scopes, socket, channels; each failure with what to click. Never rejects.
  */
-import type { DoctorCheck } from '../../app/call/deps.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { DoctorCheck } from '../../app/context/deps.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { SlackApi } from './api.ts';
 import type { Connection } from './connect.ts';
 import { codeOf, failureOf } from './errors.ts';
 import { recordOf, type Json } from './json.ts';
 import { readGroup } from './people.ts';
 import { SCOPES } from './registration.ts';
-import { slackClockWords, addScopeWords, SLACK_DOCTOR } from '../../words/slack/doctor.ts';
+import { slackClockWords, addScopeWords, SLACK_DOCTOR } from '../../messages/slack/doctor.ts';
 
 export interface CheckOptions {
   readonly api: Pick<SlackApi, 'call' | 'clockOffsetMs'>;

@@ -4,11 +4,11 @@
  */
 import { webApi } from '@slack/bolt';
 import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../kit/cut.ts';
-import { passing, type Failure } from '../kit/refusals.ts';
+import { cut } from '../chat-common/cut.ts';
+import { passing, type Failure } from '../chat-common/refusals.ts';
 import { stringOf } from './json.ts';
 import { REFUSALS, type WayRound } from './refusals.ts';
-import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
+import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
 /** Slack's own word for what is wrong; null when the answer had none. */
 export function codeOf(error: unknown): string | null {

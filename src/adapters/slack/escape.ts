@@ -5,7 +5,7 @@
  * shown by characters that look the same. Inside code nothing but the backtick has to give way.
  */
 import { visibleLine, visibleLines } from '../../chat/visible.ts';
-import { cut } from '../kit/cut.ts';
+import { cut } from '../chat-common/cut.ts';
 
 /** Mark → the character that is shown in its place. */
 export const LOOK_ALIKE = { '*': '∗', '~': '∼', '`': 'ˋ', _: 'ˍ', ':': '∶', '>': '›' } as const;

@@ -5,7 +5,7 @@ import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { escapeText, monoText } from './escape.ts';
 import { MESSAGE } from './limits.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 interface Place {
   readonly channel: string;

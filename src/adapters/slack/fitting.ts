@@ -1,7 +1,7 @@
 /** A card as it is, then smaller, then as one line with its buttons, for as long as Slack refuses the form. */
 import type { Rendered } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { insist } from '../kit/insist.ts';
+import { insist } from '../chat-common/insist.ts';
 import { codeOf, wayRound } from './errors.ts';
 import type { Json } from './json.ts';
 import { MESSAGE } from './limits.ts';

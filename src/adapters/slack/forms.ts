@@ -3,16 +3,16 @@
  * forms and what they carry along. Pure; the choices of a list come in as values.
  */
 import { z } from 'zod';
-import type { Fields as Given } from '../../app/line/parse-fields.ts';
-import type { Param } from '../../app/call/registry.ts';
-import type { Choice, CommandShape } from '../../app/door/surface.ts';
+import type { Fields as Given } from '../../app/parser/parse-fields.ts';
+import type { Param } from '../../app/parser/command-definition.ts';
+import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Ask } from '../../chat/message.ts';
-import { givenIn, hasForm, LONGEST_TEXT, offered } from '../kit/forms.ts';
+import { givenIn, hasForm, LONGEST_TEXT, offered } from '../chat-common/forms.ts';
 import { plain, wordsOr } from './buttons.ts';
 import { plainText } from './escape.ts';
 import { recordOf, stringOf, type Json } from './json.ts';
 import { MODAL } from './limits.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 export const FORM = 'lockstep-form';
 export const ASK = 'lockstep-ask';

@@ -1,5 +1,5 @@
 /** The person's own page: the clusters' state and the approvals that wait, published when it is opened. Never rejects. */
-import type { Surface } from '../../app/door/surface.ts';
+import type { Surface } from '../../app/inbound/chat-api.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';

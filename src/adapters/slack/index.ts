@@ -2,8 +2,8 @@
  * Slack as a chat platform: puts the parts together. Loaded only when Slack is configured, since the SDK alone takes 90 MB.
  */
 import { setMaxListeners } from 'node:events';
-import type { ChatAdapter } from '../../app/door/surface.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { createApi } from './api.ts';
 import { checkSlack } from './doctor.ts';

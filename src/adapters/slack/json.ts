@@ -1,5 +1,5 @@
 /** Single fields out of Slack's answers, and out of the blocks of messages and forms. */
-import { isRecord } from '../../domain/base/json.ts';
+import { isRecord } from '../../domain/common/json.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 

@@ -3,12 +3,12 @@
  * where answers go. Owns what is under way, so that a stop can wait until it was handed over.
  */
 import type { App } from '@slack/bolt';
-import type { Inbound } from '../../app/door/inbound.ts';
-import type { Choice, CommandShape, Surface } from '../../app/door/surface.ts';
+import type { Inbound } from '../../app/inbound/inbound.ts';
+import type { Choice, CommandShape, Surface } from '../../app/inbound/chat-api.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded } from '../kit/bounded.ts';
-import { createUnderWay } from '../kit/under-way.ts';
+import { createBounded } from '../chat-common/bounded.ts';
+import { createUnderWay } from '../chat-common/under-way.ts';
 import type { SlackApi } from './api.ts';
 import { failureOf } from './errors.ts';
 import { ASK, askForm, commandForm, findForm, FORM, readSubmitted, type Origin } from './forms.ts';
@@ -27,7 +27,7 @@ import {
 } from './ingress.ts';
 import { stringOf, type Json } from './json.ts';
 import type { People } from './people.ts';
-import { REINSTALL } from '../../words/slack/refusals.ts';
+import { REINSTALL } from '../../messages/slack/refusals.ts';
 import { COMMAND, SHORTCUT } from './registration.ts';
 import type { Replies } from './replies.ts';
 import type { Threads } from './threads.ts';

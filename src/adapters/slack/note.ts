@@ -4,9 +4,9 @@
  * https://docs.slack.dev/reference/messaging/payload, …/block-kit/blocks
  */
 import { unescapeInput } from './escape.ts';
-import { isRecord } from '../../domain/base/json.ts';
+import { isRecord } from '../../domain/common/json.ts';
 import { recordOf, stringOf, type Json } from './json.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 export function wordsOfMessage(message: Json): string {
   const kept: string[] = [];

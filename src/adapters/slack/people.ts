@@ -6,7 +6,7 @@
  */
 import type { Person } from '../../domain/policy/person.ts';
 import type { Clock, Log } from '../../ports/system.ts';
-import { createBounded } from '../kit/bounded.ts';
+import { createBounded } from '../chat-common/bounded.ts';
 import type { SlackApi } from './api.ts';
 import { codeOf, failureOf } from './errors.ts';
 import { recordOf, stringOf } from './json.ts';

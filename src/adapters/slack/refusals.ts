@@ -3,8 +3,8 @@
  * are those of the "Errors" tables of the methods that Lockstep calls, https://docs.slack.dev/reference/methods (August 2026). A code
  * that does not stand here is never final.
  */
-import { tableOf, type Refusal, type Row } from '../kit/refusals.ts';
-import { SLACK_REFUSALS } from '../../words/slack/refusals.ts';
+import { tableOf, type Refusal, type Row } from '../chat-common/refusals.ts';
+import { SLACK_REFUSALS } from '../../messages/slack/refusals.ts';
 
 /**
  * `answer`: the bot may not write there, the command itself can still be answered. `channel`: only the thread takes nothing.

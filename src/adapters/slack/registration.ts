@@ -2,9 +2,9 @@
  * The definition of the Slack app: its command, its shortcut, events and exactly the scopes that are used, in both modes. The files
  * in `deploy/` say the same and are tested against it. Keys as in https://docs.slack.dev/reference/app-manifest.
  */
-import type { CommandShape } from '../../app/door/surface.ts';
+import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Json } from './json.ts';
-import { SLACK_APP } from '../../words/slack/app.ts';
+import { SLACK_APP } from '../../messages/slack/app.ts';
 
 export const COMMAND = '/lxd';
 export const SHORTCUT = 'lockstep-add-to-timeline';

@@ -4,17 +4,17 @@
  * the whole.
  */
 import type { Message, Tone } from '../../chat/message.ts';
-import type { Data } from '../../domain/data.ts';
-import { fencedText } from '../kit/fenced.ts';
-import { signed } from '../kit/first-line.ts';
+import type { Data } from '../../domain/json-output.ts';
+import { fencedText } from '../chat-common/fenced.ts';
+import { signed } from '../chat-common/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clamp, type Part } from './clamp.ts';
 import { cutEscaped, escapeText, monoText, plainText } from './escape.ts';
 import type { Json } from './json.ts';
 import { MESSAGE } from './limits.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { SLACK_DELIVERY } from '../../words/slack/delivery.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 export interface Payload {
   readonly text: string;

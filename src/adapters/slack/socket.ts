@@ -7,9 +7,9 @@
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
 import type { SocketModeClient } from '@slack/socket-mode';
 import type { Log, Timers } from '../../ports/system.ts';
-import { isRecord, parseJson } from '../../domain/base/json.ts';
+import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { stringOf } from './json.ts';
-import { SLACK_CONNECTION } from '../../words/slack/connection.ts';
+import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
 /** One way to receive. */
 export interface Link {

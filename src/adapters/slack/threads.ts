@@ -2,7 +2,7 @@
  * Threads that people were seen in. A private answer hangs on a thread only there: anywhere else Slack says `ok`, and nobody sees it
  * (https://docs.slack.dev/reference/methods/chat.postEphemeral). In memory alone: what is not known is answered in the channel.
  */
-import { createBounded } from '../kit/bounded.ts';
+import { createBounded } from '../chat-common/bounded.ts';
 
 export interface Threads {
   seen(channel: string, thread: string): void;

@@ -11,7 +11,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { z } from 'zod';
-import { isRecord } from '../../domain/base/json.ts';
+import { isRecord } from '../../domain/common/json.ts';
 
 interface About {
   readonly format: 'lockstep-archive';

@@ -6,11 +6,11 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { IncidentId, RunId } from '../../domain/base/ids.ts';
+import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
-import type { RunSays } from '../../domain/says/run.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { runWords } from '../../words/runs/run.ts';
+import { runWords } from '../../messages/runs/run.ts';
 import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';
 import type { DataFiles } from './data-files.ts';

@@ -3,12 +3,12 @@
  * store that is open and, read-only, for the data directory of a running process.
  */
 import { existsSync } from 'node:fs';
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { GENESIS, verifyChain } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
-import { STORAGE_FAULTS } from '../../words/storage.ts';
+import { STORAGE_FAULTS } from '../../messages/storage.ts';
 import { openReader, type Connection } from './connection.ts';
 import { dataFiles, type DataFiles } from './data-files.ts';
 import { isSqliteError } from './driver.ts';

@@ -2,7 +2,7 @@
  * Cards: what has to be shown where, and which revision of it was delivered. Owns the table `card`, which is the outbox; holds
  * references only, never a rendered text.
  */
-import type { IncidentId, RunId } from '../../domain/base/ids.ts';
+import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { Card, CardSubject, NewCard, Store } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';

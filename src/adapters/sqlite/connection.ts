@@ -2,9 +2,9 @@
  * One connection: durability settings asserted, format checked and brought up to date, statements prepared once. Owns
  * transactions (`commit`) and the wrapping of SQLite's errors; knows no table but `meta`.
  */
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import { STORAGE_FAULTS } from '../../words/storage.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { STORAGE_FAULTS } from '../../messages/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import { openDatabase, type Database, type Statement } from './driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from './migrations.ts';

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import { COPY_FAULTS } from '../../words/storage.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { COPY_FAULTS } from '../../messages/storage.ts';
 import { absentProblem, auditOver, type Audit } from './audit.ts';
 import { openReader } from './connection.ts';
 import { dataFiles, preparePrivateFile } from './data-files.ts';

@@ -4,7 +4,7 @@
  * who may approve is decided before, by the policy.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/says/run.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
 import type { Decided, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';

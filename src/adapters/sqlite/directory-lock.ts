@@ -5,9 +5,9 @@
 import { z } from 'zod';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import { inUse } from '../../words/storage.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { inUse } from '../../messages/storage.ts';
 import { dataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
 import { isSqliteError, openDatabase } from './driver.ts';
 

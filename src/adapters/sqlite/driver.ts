@@ -6,8 +6,8 @@
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import type BetterSqlite from 'better-sqlite3';
-import type { Problem } from '../../domain/base/problem.ts';
-import { noDriver, unfitDriver } from '../../words/storage.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { noDriver, unfitDriver } from '../../messages/storage.ts';
 
 export type Database = BetterSqlite.Database;
 export type Statement<Values extends unknown[]> = BetterSqlite.Statement<Values>;

@@ -8,11 +8,11 @@
  */
 import { z } from 'zod';
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
-import type { Problem } from '../../domain/base/problem.ts';
-import { lostHead, type Mismatch } from '../../words/storage.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { lostHead, type Mismatch } from '../../messages/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import type { ChainHead } from './timeline.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 export type HeadCheck = { readonly ok: true } | { readonly ok: false; readonly problem: Problem };
 

@@ -2,7 +2,7 @@
  * Incidents as rows, and their changes as bodies of one transaction. Owns one open incident per cluster, the reopening within the
  * grace time, and where an incident's cards hang; which change may follow which is the domain's.
  */
-import type { ClusterName, IncidentId, RunId } from '../../domain/base/ids.ts';
+import type { ClusterName, IncidentId, RunId } from '../../domain/common/ids.ts';
 import { applyChange } from '../../domain/incident/incident-machine.ts';
 import { belongingOf, newIncident, openedEntry, withLeadUp } from '../../domain/incident/incident.ts';
 import type {
@@ -15,7 +15,7 @@ import type {
 import { leadUpTo, type Because, type Opening } from '../../domain/incident/lead-up.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { Card, IncidentChanged, NewCard, OpenedIncident, OpenIncident, Store } from '../../ports/store.ts';
-import { entryInWords } from '../../words/entries.ts';
+import { entryInWords } from '../../messages/entries.ts';
 import { bumpIncidentCards, insertCard, listCardsOf } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { insertEntries, listEntries } from './timeline.ts';

@@ -1,5 +1,5 @@
 /** Checks of a whole database. The timeline's hash chain is checked by `audit.ts`. */
-import type { RunId } from '../../domain/base/ids.ts';
+import type { RunId } from '../../domain/common/ids.ts';
 import type { Connection } from './connection.ts';
 import { isSqliteError } from './driver.ts';
 import { requireRunRow } from './run-rows.ts';

@@ -2,8 +2,8 @@
  * Opens a data directory as the durable store: lock, files, format, head, in this order. Owns the assembly; every method of the
  * port is one transaction of the functions beside this file. The only module of this folder that others import.
  */
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Store } from '../../ports/store.ts';
 import { archive, type ArchiveOutcome, type ArchiveRequest } from './archive.ts';

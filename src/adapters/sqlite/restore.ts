@@ -5,10 +5,10 @@
  */
 import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Problem } from '../../domain/base/problem.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { StoreError, type Store } from '../../ports/store.ts';
-import { COPY_FAULTS } from '../../words/storage.ts';
+import { COPY_FAULTS } from '../../messages/storage.ts';
 import { auditOver } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
 import { checkCopy, copyDatabase, foreignProblem, syncPath } from './copies.ts';

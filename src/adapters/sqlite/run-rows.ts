@@ -2,13 +2,13 @@
  * Runs as rows: columns for what is queried, JSON for plan and compiled texts, steps and approvals in tables of their own. Owns
  * the mapping and the inserts; which change may follow which is decided by the callers.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import { olderExplanation, olderNote } from '../../domain/timeline/older-texts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/says/run.ts';
-import type { StepSays } from '../../domain/says/step.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
+import type { StepSays } from '../../domain/message-params/step.ts';
 import type { Connection } from './connection.ts';
 
 interface RunRow {

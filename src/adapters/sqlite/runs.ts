@@ -2,14 +2,14 @@
  * Drafting runs and changing their state. Each function is the body of one transaction; the caller commits. Owns one active run
  * per cluster, the guard of a state change, and that every change raises the revision of the run's cards.
  */
-import type { ClusterName, MemberName, RunId } from '../../domain/base/ids.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { ClusterName, MemberName, RunId } from '../../domain/common/ids.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { expiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
 import { isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/says/run.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, Undone } from '../../ports/store.ts';
-import { entryInWords } from '../../words/entries.ts';
+import { entryInWords } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { alter, openOrJoin, underIncident } from './incidents.ts';

@@ -2,9 +2,9 @@
  * What SQLite or the file system refused, as a problem that a person can act on. Owns the mapping from error codes to problem
  * codes; decides nothing about what happens next. Keeps the original error as `cause`.
  */
-import type { Problem } from '../../domain/base/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import { StoreError } from '../../ports/store.ts';
-import { STORAGE_FAULTS } from '../../words/storage.ts';
+import { STORAGE_FAULTS } from '../../messages/storage.ts';
 import { DriverError, isSqliteError } from './driver.ts';
 
 /** https://www.sqlite.org/rescode.html, and errno names of Node's file system errors. */

@@ -2,8 +2,8 @@
  * What becomes of a run's steps: the intent before anything is sent, the outcome after. Each function is the body of one
  * transaction. Owns that an intent is only recorded for a run that is running, and that no step takes an unknown way.
  */
-import type { MemberName, RunId } from '../../domain/base/ids.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { MemberName, RunId } from '../../domain/common/ids.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { transitionStep } from '../../domain/run/run-machine.ts';
 import type { Run, RunState, StepState } from '../../domain/run/run.ts';
 import type { StepChange, Store } from '../../ports/store.ts';

@@ -2,10 +2,10 @@
  * The timeline in SQLite: appending with the chain's hash inside the caller's transaction, and reading. Owns the table
  * `timeline`; the chain itself is the domain's, the head file is `head-file.ts`.
  */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/base/ids.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import { canonicalJson } from '../../domain/base/canonical.ts';
-import type { EntrySays } from '../../domain/says/entry.ts';
+import { canonicalJson } from '../../domain/common/canonical.ts';
+import type { EntrySays } from '../../domain/message-params/entry.ts';
 import { entryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import {
   extrasOf,

@@ -6,8 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { chmod, chown, mkdir, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { APPEND_FAULTS } from '../../words/ssh/trust.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { APPEND_FAULTS } from '../../messages/ssh/trust.ts';
 import { entriesFor, judgeHostKey, keyTypeOf, knownHostsName, parseKnownHosts } from './known-hosts.ts';
 import { messageOf, propertyOf } from './remote-text.ts';
 

@@ -9,9 +9,9 @@
 import type { Duplex } from 'node:stream';
 import { NodeSSH } from 'node-ssh';
 import type { AuthenticationType, AuthHandlerMiddleware, AnyAuthMethod, Client } from 'ssh2';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { CONNECT_FAULTS, connectionFailedWords, lossWords } from '../../words/ssh/connect.ts';
-import { LOGIN_FAULTS } from '../../words/ssh/login.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { CONNECT_FAULTS, connectionFailedWords, lossWords } from '../../messages/ssh/connect.ts';
+import { LOGIN_FAULTS } from '../../messages/ssh/login.ts';
 import { algorithmsWith } from './algorithms.ts';
 import { orStopped } from '../../ports/abortable.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';

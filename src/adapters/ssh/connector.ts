@@ -3,13 +3,13 @@
  * the bound on connecting and what is said when it is over; keeps no connection but the bastion's.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/facts/cluster.ts';
-import { type Result, err } from '../../domain/base/result.ts';
+import type { SshSettings } from '../../domain/observation/cluster.ts';
+import { type Result, err } from '../../domain/common/result.ts';
 import type { Timers } from '../../ports/system.ts';
 import type { Target } from '../../ports/transport.ts';
-import { CONNECT_FAULTS, JUMP_FAULTS } from '../../words/ssh/connect.ts';
+import { CONNECT_FAULTS, JUMP_FAULTS } from '../../messages/ssh/connect.ts';
 import { orStopped } from '../../ports/abortable.ts';
-import { stopReasonOf, withBound } from './bound.ts';
+import { stopReasonOf, withBound } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import { type Connection, type LoginSettings, logIn } from './connection.ts';
 import { type InSlot, createHandshakeSlots } from './handshake-slots.ts';

@@ -3,10 +3,10 @@
  * can read, a key with a passphrase and nobody to type it), each with the next step. A parsed key is kept per file.
  */
 import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import type { SshSettings } from '../../domain/facts/cluster.ts';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { LOGIN_FAULTS } from '../../words/ssh/login.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { SshSettings } from '../../domain/observation/cluster.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { LOGIN_FAULTS } from '../../messages/ssh/login.ts';
 import { type ConnectFailure, authFailed } from './connect-failure.ts';
 import { parsePrivateKey } from './private-key.ts';
 import { messageOf, propertyOf } from './remote-text.ts';

@@ -3,8 +3,8 @@
  * we ask for and to the refusal that a person reads; parsing and verdicts are in `known-hosts.ts`.
  */
 import type { ServerHostKeyAlgorithm } from 'ssh2';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { HOST_KEY_FAULTS } from '../../words/ssh/login.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { HOST_KEY_FAULTS } from '../../messages/ssh/login.ts';
 import { HOST_KEY_ALGORITHMS, hostKeyAlgorithmsFor } from './algorithms.ts';
 import { type ConnectFailure, hostKeyRefused, unreachable } from './connect-failure.ts';
 import {

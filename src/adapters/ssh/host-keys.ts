@@ -4,12 +4,12 @@
  */
 import type { Duplex } from 'node:stream';
 import ssh2, { type ServerHostKeyAlgorithm } from 'ssh2';
-import type { SshSettings } from '../../domain/facts/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster.ts';
 import type { Timers } from '../../ports/system.ts';
-import { CONNECT_FAULTS } from '../../words/ssh/connect.ts';
+import { CONNECT_FAULTS } from '../../messages/ssh/connect.ts';
 import { HOST_KEY_ALGORITHMS, algorithmsWith } from './algorithms.ts';
 import { orStopped } from '../../ports/abortable.ts';
-import { stopReasonOf, withBound } from './bound.ts';
+import { stopReasonOf, withBound } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import { hostKeyTypesIn } from './connection.ts';
 import { type Connector, createConnector } from './connector.ts';

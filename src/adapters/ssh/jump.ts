@@ -3,9 +3,9 @@
  * connection would. Its host key is checked like a member's, against the same file.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/facts/cluster.ts';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { CONNECT_FAULTS, JUMP_FAULTS } from '../../words/ssh/connect.ts';
+import type { SshSettings } from '../../domain/observation/cluster.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { CONNECT_FAULTS, JUMP_FAULTS } from '../../messages/ssh/connect.ts';
 import { orStopped } from '../../ports/abortable.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { Connection } from './connection.ts';

@@ -4,7 +4,7 @@
  * `append-known-hosts.ts` writes). Certificate authorities are not supported: their lines never vouch for a plain key.
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { readTextFile } from '../../domain/base/text-file.ts';
+import { readTextFile } from '../../domain/common/text-file.ts';
 
 type KnownHostsMarker = 'revoked' | 'cert-authority';
 

@@ -2,9 +2,9 @@
  * What has to be right on our side before anything connects: known_hosts can be read, a key or an agent is there. Owns the
  * order (no trust in the host, no look at the key) and keeps parsed files.
  */
-import type { SshSettings } from '../../domain/facts/cluster.ts';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { HOST_KEY_FAULTS } from '../../words/ssh/login.ts';
+import type { SshSettings } from '../../domain/observation/cluster.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { HOST_KEY_FAULTS } from '../../messages/ssh/login.ts';
 import { authFailed, type ConnectFailure } from './connect-failure.ts';
 import type { LoginSettings } from './connection.ts';
 import { createCredentialsLoader } from './credentials.ts';

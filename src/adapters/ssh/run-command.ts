@@ -4,8 +4,8 @@
  */
 import type { ClientChannel } from 'ssh2';
 import type { Envelope } from '../../lxd/envelope.ts';
-import { lossWords, notStartedWords } from '../../words/ssh/connect.ts';
-import { stopReasonOf } from './bound.ts';
+import { lossWords, notStartedWords } from '../../messages/ssh/connect.ts';
+import { stopReasonOf } from './timeout.ts';
 import type { Connection } from './connection.ts';
 import type { OutputCollector } from './output.ts';
 import { messageOf } from './remote-text.ts';

@@ -1,7 +1,7 @@
 /** Opens one TCP connection, without Nagle's delay, or says why not in words. Resolves, never rejects. */
 import { type Socket, connect } from 'node:net';
-import { type Result, err, ok } from '../../domain/base/result.ts';
-import { CONNECT_FAULTS } from '../../words/ssh/connect.ts';
+import { type Result, err, ok } from '../../domain/common/result.ts';
+import { CONNECT_FAULTS } from '../../messages/ssh/connect.ts';
 import { messageOf, propertyOf } from './remote-text.ts';
 
 export async function openSocket(host: string, port: number, signal: AbortSignal): Promise<Result<Socket, string>> {

@@ -4,9 +4,9 @@
  */
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
-import type { StopReason } from './bound.ts';
+import type { StopReason } from './timeout.ts';
 import { createConnector } from './connector.ts';
-import { type Lane, createLane } from './lane.ts';
+import { type Lane, createLane } from './host-queue.ts';
 
 export interface SshTransportOptions {
   readonly clock: Clock;

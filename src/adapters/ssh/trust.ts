@@ -4,9 +4,9 @@
  * Scanning, asking and printing come in as functions.
  */
 import { readFile } from 'node:fs/promises';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import type { ClusterConfig, SshSettings } from '../../domain/facts/cluster.ts';
-import { TRUST_WORDS } from '../../words/ssh/trust.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { ClusterConfig, SshSettings } from '../../domain/observation/cluster.ts';
+import { TRUST_WORDS } from '../../messages/ssh/trust.ts';
 import { type NewKnownHost, appendKnownHosts } from './append-known-hosts.ts';
 import type { PresentedHostKey, ScanResult, ScanTarget } from './host-keys.ts';
 import { parseJump } from './jump.ts';

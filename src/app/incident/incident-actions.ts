@@ -1,10 +1,10 @@
 /** The buttons that an incident offers in its present state, and what a pressed one means. Nothing of them is stored. */
 import type { Action } from '../../chat/message.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 import { INCIDENT_CHANGES } from '../../domain/incident/incident-machine.ts';
 import { isOver, type Incident } from '../../domain/incident/incident.ts';
-import { resolveAsk } from '../../words/answers/incidents.ts';
-import { deriveToken } from '../call/action-token.ts';
+import { resolveAsk } from '../../messages/answers/incidents.ts';
+import { deriveToken } from '../context/action-token.ts';
 
 export const INCIDENT_BUTTONS = ['acknowledge', 'mitigate', 'resolve', 'recover'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];

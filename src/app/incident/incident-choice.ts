@@ -2,10 +2,10 @@
  * Which incident a command is about: the one whose id begins so, or whose cluster or run the words begin with; else the one whose thread it was typed in, the one of the channel's
  * cluster, or the only one that fits. Incidents of clusters that the person may not view don't exist for them.
  */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
 import type { Person } from '../../domain/policy/person.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Rendered } from '../../ports/chat.ts';
 import type { Card } from '../../ports/store.ts';
 import {
@@ -15,15 +15,15 @@ import {
   severalIncidentsBeginWords,
   severalIncidentsFitWords,
   whichIncidentTitle,
-} from '../../words/answers/incidents.ts';
-import { renderProblem, renderRefusal } from '../call/answer.ts';
-import { visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import type { AppDeps } from '../call/deps.ts';
-import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, wordsBehind } from '../line/name-word.ts';
-import { isDashAlone } from '../line/option-word.ts';
-import { suggest } from '../line/suggest.ts';
-import { lxd, bare } from '../../domain/base/phrase.ts';
+} from '../../messages/answers/incidents.ts';
+import { renderProblem, renderRefusal } from '../context/answer.ts';
+import { visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, wordsBehind } from '../parser/name-word.ts';
+import { isDashAlone } from '../parser/option-word.ts';
+import { suggest } from '../parser/suggest.ts';
+import { lxd, bare } from '../../domain/common/rich-text.ts';
 
 export interface IncidentQuestion {
   /** Id or its beginning, as typed. */

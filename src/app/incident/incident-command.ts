@@ -1,6 +1,6 @@
 /** `incident <act> …`: from typed words to the use case. */
-import { assertNever } from '../../domain/base/assert-never.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { INCIDENT_CHANGES, type IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
 import { describePerson } from '../../domain/policy/person.ts';
@@ -9,16 +9,16 @@ import {
   noteNeedsWords,
   openNeedsClusterWords,
   takesClusterWords,
-} from '../../words/answers/incidents.ts';
-import { somethingWrongTitle } from '../../words/incidents/opening.ts';
-import { answerProblem } from '../call/answer.ts';
-import { visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
+} from '../../messages/answers/incidents.ts';
+import { somethingWrongTitle } from '../../messages/incidents/opening.ts';
+import { answerProblem } from '../context/answer.ts';
+import { visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
 import { chooseIncidentWithWords, clusterOfChannel, type IncidentAndWords } from './incident-choice.ts';
-import { afterLead, isIdPrefix, readName, withoutMarks, wordsBehind } from '../line/name-word.ts';
-import { isDashAlone } from '../line/option-word.ts';
+import { afterLead, isIdPrefix, readName, withoutMarks, wordsBehind } from '../parser/name-word.ts';
+import { isDashAlone } from '../parser/option-word.ts';
 import { changeIncident, listIncidents, noteOn, openIncident } from './incidents.ts';
-import { bare } from '../../domain/base/phrase.ts';
+import { bare } from '../../domain/common/rich-text.ts';
 
 export interface IncidentLine {
   readonly act: 'open' | 'ack' | 'mitigate' | 'resolve' | 'reopen' | 'lead' | 'note' | 'list';

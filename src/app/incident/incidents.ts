@@ -4,8 +4,8 @@
  */
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { requireIncidentId } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { requireIncidentId } from '../../domain/common/ids.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
   REOPEN_GRACE_MS,
@@ -25,19 +25,19 @@ import {
   notNowWords,
   openedWords,
   otherIncidentOpenWords,
-} from '../../words/answers/incidents.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { announceEntry } from '../call/milestones.ts';
-import { answerProblem, refuse } from '../call/answer.ts';
-import { refusedRole, visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { requireCluster } from '../call/clusters.ts';
-import { findPlaceWords } from '../call/card-place.ts';
-import { placesOf } from '../call/places.ts';
-import { lxd, bare } from '../../domain/base/phrase.ts';
-import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import { titleOf } from '../../words/findings/index.ts';
-import { askedForTitle } from '../../words/incidents/opening.ts';
+} from '../../messages/answers/incidents.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { announceEntry } from '../context/milestones.ts';
+import { answerProblem, refuse } from '../context/answer.ts';
+import { refusedRole, visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { requireCluster } from '../context/clusters.ts';
+import { findPlaceWords } from '../context/card-place.ts';
+import { placesOf } from '../context/places.ts';
+import { lxd, bare } from '../../domain/common/rich-text.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import { titleOf } from '../../messages/findings/index.ts';
+import { askedForTitle } from '../../messages/incidents/opening.ts';
 
 const MOST_LISTED = 50;
 const LONGEST_TITLE = 200;

@@ -3,14 +3,14 @@
  * Owns how the cluster is found that it belongs to.
  */
 import { message, nextCommand, text } from '../../chat/build.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { IncidentId, RunId } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { describePerson } from '../../domain/policy/person.ts';
-import { notedWords, nothingNotedTitle } from '../../words/answers/incidents.ts';
-import { addedMessageWords, moreCharactersWords, noClusterForIt, noWordsInIt } from '../../words/answers/notes.ts';
-import { answerProblem, refuse } from '../call/answer.ts';
-import { refusedRole, visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
+import { notedWords, nothingNotedTitle } from '../../messages/answers/incidents.ts';
+import { addedMessageWords, moreCharactersWords, noClusterForIt, noWordsInIt } from '../../messages/answers/notes.ts';
+import { answerProblem, refuse } from '../context/answer.ts';
+import { refusedRole, visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
 import { clusterOfChannel, findThreadCard } from './incident-choice.ts';
 
 /** Somebody's message in a chat, handed over to be kept in the timeline. All of it is hostile text. */

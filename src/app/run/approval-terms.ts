@@ -1,6 +1,6 @@
 /** How many have to approve a plan, and who may, as its card says it. The decision itself is the policy's. */
 import type { PlanView } from '../../chat/views/plan.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { takesGlass, type Plan } from '../../domain/plan/plan.ts';
 
 type ApprovalTerms = Pick<PlanView, 'required' | 'approvers' | 'allowRequester'>;

@@ -2,37 +2,37 @@
  * `abort`, `resume` and `wait`: what a person can do with a run that is under way. An abort is a wish, honoured before the next
  * step; a run that waits for a person ends at once.
  */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { describePerson } from '../../domain/policy/person.ts';
-import { weighs } from '../../domain/run/persons-word.ts';
+import { weighs } from '../../domain/run/manual-override.ts';
 import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
 import { authoriseWord } from '../../domain/policy/policy.ts';
 import { isEnded, openSteps, takesVerdict, type Run } from '../../domain/run/run.ts';
-import { VERBS } from '../../lxd/verbs/index.ts';
+import { VERBS } from '../../lxd/steps/index.ts';
 import { runData, runLineMessage } from '../../chat/views/run.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
 import { leftBy } from '../../domain/run/left-behind.ts';
-import { accessReason } from '../../words/access.ts';
+import { accessReason } from '../../messages/access.ts';
 import {
   detachedWords,
   notOpenWords,
   notPausedWords,
   overAlreadyWords,
   waysOutWords,
-} from '../../words/answers/control.ts';
-import { unconfiguredWords } from '../../words/answers/decisions.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { refuse } from '../call/answer.ts';
-import { refusalOf, refusedRole } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { showAtConsole } from '../call/card-place.ts';
-import { findCluster } from '../call/clusters.ts';
-import { entryBy } from '../call/entries.ts';
-import { announce } from '../call/milestones.ts';
-import { recordRefusal } from '../call/refused-attempt.ts';
-import { waitForRun } from '../call/wait.ts';
-import { tidyStaged } from './staged.ts';
-import { type Phrase, lxd } from '../../domain/base/phrase.ts';
+} from '../../messages/answers/control.ts';
+import { unconfiguredWords } from '../../messages/answers/decisions.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { refuse } from '../context/answer.ts';
+import { refusalOf, refusedRole } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { showAtConsole } from '../context/card-place.ts';
+import { findCluster } from '../context/clusters.ts';
+import { entryBy } from '../context/entries.ts';
+import { announce } from '../context/milestones.ts';
+import { recordRefusal } from '../context/refused-attempt.ts';
+import { waitForRun } from '../context/wait.ts';
+import { tidyStaged } from '../staging/cleanup.ts';
+import { type Phrase, lxd } from '../../domain/common/rich-text.ts';
 import { resumeRun } from './resume.ts';
 
 /** States in which nothing of it is being worked on, so that it can end at once. */

@@ -1,20 +1,20 @@
 /** `approve` and `reject`, typed or pressed. A decision is one commit, and an approved run starts. */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { describePerson, principalOf } from '../../domain/policy/person.ts';
 import { identityOf } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Decided } from '../../ports/store.ts';
-import { needsAnotherWords, rejectedWords, startsWords } from '../../words/answers/decisions.ts';
-import type { Call } from '../call/call.ts';
-import { confirmDecision, showAtConsole } from '../call/card-place.ts';
-import { findCluster } from '../call/clusters.ts';
-import { findStanding, giverMeta, giverOf } from '../call/givers.ts';
-import { entryBy } from '../call/entries.ts';
-import { announce } from '../call/milestones.ts';
-import { waitForRun } from '../call/wait.ts';
+import { needsAnotherWords, rejectedWords, startsWords } from '../../messages/answers/decisions.ts';
+import type { Call } from '../context/command-context.ts';
+import { confirmDecision, showAtConsole } from '../context/card-place.ts';
+import { findCluster } from '../context/clusters.ts';
+import { findStanding, giverMeta, giverOf } from './approvers.ts';
+import { entryBy } from '../context/entries.ts';
+import { announce } from '../context/milestones.ts';
+import { waitForRun } from '../context/wait.ts';
 import { reapprove } from './reapprove.ts';
-import { tidyStaged } from './staged.ts';
+import { tidyStaged } from '../staging/cleanup.ts';
 import { type Approval, reasonsAgainstApproval, reasonAgainstRejection } from './may-decide.ts';
 import { refuseDecision, refuseUndecided, refuseUnconfigured } from './refuse-decision.ts';
 

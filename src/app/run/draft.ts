@@ -2,26 +2,26 @@
  * From a plan to a run that waits for its approval: its card, its buttons and its entries in one commit. Owns that a cluster takes one run
  * at a time, and what is said of the one that has it.
  */
-import type { UpgradeAside } from '../../words/cards/brief.ts';
-import type { RunId } from '../../domain/base/ids.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { UpgradeAside } from '../../messages/cards/brief.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { takesGlass, type Plan, type Planned } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import { describePerson, principalOf } from '../../domain/policy/person.ts';
 import { newRun } from '../../domain/run/new-run.ts';
 import { isAppointed, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';
 import { compileStep } from '../../lxd/compile.ts';
-import { type Hold, runActiveWords, waysOutWords } from '../../words/answers/control.ts';
-import { actionRecord } from '../call/action-token.ts';
-import { answerProblem, refuse } from '../call/answer.ts';
-import { refusalOf } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { tellWhere } from '../call/card-place.ts';
-import { entryBy } from '../call/entries.ts';
-import { placesOf } from '../call/places.ts';
+import { type Hold, runActiveWords, waysOutWords } from '../../messages/answers/control.ts';
+import { actionRecord } from '../context/action-token.ts';
+import { answerProblem, refuse } from '../context/answer.ts';
+import { refusalOf } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { tellWhere } from '../context/card-place.ts';
+import { entryBy } from '../context/entries.ts';
+import { placesOf } from '../context/places.ts';
 import { openingHere, type Opening } from '../incident/incidents.ts';
 import { saveRecommendation } from './recommendation.ts';
-import { laterStartWords, startFaultWords } from '../../words/answers/start-time.ts';
+import { laterStartWords, startFaultWords } from '../../messages/answers/start-time.ts';
 
 export type Accepted = Extract<Planned, { kind: 'plan' }>;
 

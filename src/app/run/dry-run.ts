@@ -1,13 +1,13 @@
 /** A plan that is only shown: nothing is stored, and there is nothing to approve. */
 import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { digest } from '../../domain/base/digest.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { digest } from '../../domain/plan/digest.ts';
 import { describePerson } from '../../domain/policy/person.ts';
 import type { CompiledStep } from '../../domain/run/run.ts';
 import { approvalTerms } from './approval-terms.ts';
 import type { Accepted } from './draft.ts';
-import type { Call } from '../call/call.ts';
-import type { Look } from '../look/look.ts';
+import type { Call } from '../context/command-context.ts';
+import type { Look } from '../status/inspect-cluster.ts';
 
 export async function showDryRun(
   call: Call,

@@ -1,5 +1,5 @@
 /** What speaks against a decision on a run: its state, the policy, the change window, the number of instances that will stop. */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { takesGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import {
@@ -11,9 +11,9 @@ import {
 } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { accessReason } from '../../words/access.ts';
-import { confirmStopWords, ownRunWords, undecidableWords } from '../../words/answers/decisions.ts';
-import type { Call } from '../call/call.ts';
+import { accessReason } from '../../messages/access.ts';
+import { confirmStopWords, ownRunWords, undecidableWords } from '../../messages/answers/decisions.ts';
+import type { Call } from '../context/command-context.ts';
 
 /** What an approver says besides yes. */
 export interface Approval {

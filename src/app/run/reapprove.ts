@@ -1,16 +1,16 @@
 /** `approve` for a paused run that needs another approval. Once it has enough, the retry that was refused is carried out. */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { describePerson, principalOf } from '../../domain/policy/person.ts';
 import { identityOf } from '../../domain/policy/policy.ts';
 import { pauseReasons } from '../../domain/run/admission.ts';
 import { nextVerdict, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/says/run.ts';
-import { approvedAlreadyWords, needsAnotherWords, reapprovedWords } from '../../words/answers/decisions.ts';
-import type { Call } from '../call/call.ts';
-import { showAtConsole } from '../call/card-place.ts';
-import { entryBy } from '../call/entries.ts';
-import { checkApprovals, findStanding, saveRenewalGiver } from '../call/givers.ts';
-import { announce } from '../call/milestones.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
+import { approvedAlreadyWords, needsAnotherWords, reapprovedWords } from '../../messages/answers/decisions.ts';
+import type { Call } from '../context/command-context.ts';
+import { showAtConsole } from '../context/card-place.ts';
+import { entryBy } from '../context/entries.ts';
+import { checkApprovals, findStanding, saveRenewalGiver } from './approvers.ts';
+import { announce } from '../context/milestones.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';

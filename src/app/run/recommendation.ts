@@ -3,13 +3,13 @@
  * rendered at any delivery. Written before the run is drafted; one without a run means nothing.
  */
 import { z } from 'zod';
-import type { RunId } from '../../domain/base/ids.ts';
-import type { UpgradeAside } from '../../words/cards/brief.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import type { UpgradeAside } from '../../messages/cards/brief.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
 import { STRATEGIES } from '../../domain/strategies/index.ts';
 import type { Store } from '../../ports/store.ts';
-import { parseJson } from '../../domain/base/json.ts';
-import { MEMBER, readableItems } from '../call/stored.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { MEMBER, readableItems } from '../context/stored.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;

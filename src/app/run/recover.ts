@@ -2,35 +2,35 @@
  * `recover`: a fresh look, then a plan or a refusal; a plan is drafted in one commit with its approval card and its buttons. Runs
  * nothing: that takes an approval.
  */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { requireRunId } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { requireRunId } from '../../domain/common/ids.ts';
 import { type Answer, refusalCodesOf } from '../../domain/planner/answer.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
-import { diagnose } from '../../domain/diagnose/index.ts';
+import { diagnose } from '../../domain/diagnosis/index.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { holdersOf, withoutHolders, type TakenOver } from '../../domain/plan/take-over.ts';
-import { VERBS } from '../../lxd/verbs/index.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { needsRollbackWords } from '../../words/answers/undo.ts';
-import { plannedInWords } from '../../words/planned.ts';
-import { refuse, renderRefusal } from '../call/answer.ts';
-import { refusalOf, refusedRole } from '../call/authorise.ts';
+import { VERBS } from '../../lxd/steps/index.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { needsRollbackWords } from '../../messages/answers/undo.ts';
+import { plannedInWords } from '../../messages/planned.ts';
+import { refuse, renderRefusal } from '../context/answer.ts';
+import { refusalOf, refusedRole } from '../context/authorise.ts';
 import { compilePlan, draft, heldBy } from './draft.ts';
-import type { Call } from '../call/call.ts';
-import { requireCluster } from '../call/clusters.ts';
-import { entryBy } from '../call/entries.ts';
-import { lookAt, type Look } from '../look/look.ts';
-import { planningPolicy } from '../look/probe-cluster.ts';
+import type { Call } from '../context/command-context.ts';
+import { requireCluster } from '../context/clusters.ts';
+import { entryBy } from '../context/entries.ts';
+import { lookAt, type Look } from '../status/inspect-cluster.ts';
+import { planningPolicy } from '../status/probe-cluster.ts';
 import { findRecommendation } from './recommendation.ts';
-import { ok } from '../../domain/base/result.ts';
+import { ok } from '../../domain/common/result.ts';
 import { expireOld } from './visible-runs.ts';
 import { startTimeOf } from './start-time.ts';
 import { findUndo } from './undo.ts';
-import { lxd } from '../../domain/base/phrase.ts';
+import { lxd } from '../../domain/common/rich-text.ts';
 import { showDryRun } from './dry-run.ts';
 import { openingFor } from '../incident/incidents.ts';
 

@@ -1,6 +1,6 @@
 /** The answers to an approval or a rejection that does not count. */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { againCommand } from '../../words/cards/values.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { againCommand } from '../../messages/cards/values.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Decided } from '../../ports/store.ts';
@@ -10,13 +10,13 @@ import {
   configureAgainWords,
   unconfiguredWords,
   undecidableWords,
-} from '../../words/answers/decisions.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { refuse } from '../call/answer.ts';
-import { refusalOf } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { recordRefusal } from '../call/refused-attempt.ts';
-import { type Phrase, lxd } from '../../domain/base/phrase.ts';
+} from '../../messages/answers/decisions.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { refuse } from '../context/answer.ts';
+import { refusalOf } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { recordRefusal } from '../context/refused-attempt.ts';
+import { type Phrase, lxd } from '../../domain/common/rich-text.ts';
 
 type Act = 'approve' | 'reject';
 

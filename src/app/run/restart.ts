@@ -3,8 +3,8 @@
  * nothing was going on that a restart could have touched.
  */
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { runWords } from '../../words/runs/run.ts';
-import type { AppDeps } from '../call/deps.ts';
+import { runWords } from '../../messages/runs/run.ts';
+import type { AppDeps } from '../context/deps.ts';
 
 export async function recordRestart(
   deps: Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'codeVersion'>,

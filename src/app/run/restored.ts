@@ -4,10 +4,10 @@
  */
 import { hasSentChange, leaseKey, pauseReasons } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/says/run.ts';
-import { VERBS } from '../../lxd/verbs/index.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
+import { VERBS } from '../../lxd/steps/index.ts';
 import type { StateChange, Store } from '../../ports/store.ts';
-import { runWords } from '../../words/runs/run.ts';
+import { runWords } from '../../messages/runs/run.ts';
 
 const STATES = ['running', 'paused', 'approved', 'awaiting-approval'] as const;
 

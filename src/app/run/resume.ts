@@ -1,11 +1,11 @@
 /** Asks the engine to resume a paused run, and tells the person who asked if the admission check refuses it. */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { nextStepWords, runWords } from '../../words/runs/run.ts';
-import { refuse } from '../call/answer.ts';
-import type { Call } from '../call/call.ts';
-import type { Runs } from '../call/deps.ts';
-import { waitForRun } from '../call/wait.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { nextStepWords, runWords } from '../../messages/runs/run.ts';
+import { refuse } from '../context/answer.ts';
+import type { Call } from '../context/command-context.ts';
+import type { Runs } from '../context/deps.ts';
+import { waitForRun } from '../context/wait.ts';
 
 export async function resumeRun(
   call: Call,

@@ -1,6 +1,6 @@
 /** The buttons that a run offers in its present state, and what a pressed one means. */
 import type { Action } from '../../chat/message.ts';
-import { againCommand } from '../../words/cards/values.ts';
+import { againCommand } from '../../messages/cards/values.ts';
 import { takesGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import {
@@ -26,9 +26,9 @@ import {
   retryLabel,
   stopConfirm,
   stopLabel,
-} from '../../words/answers/buttons.ts';
-import { lineActions, type LineButton } from '../call/line-button.ts';
-import { tokenOf, type ActionMeaning } from '../call/action-token.ts';
+} from '../../messages/answers/buttons.ts';
+import { lineActions, type LineButton } from '../context/line-button.ts';
+import { tokenOf, type ActionMeaning } from '../context/action-token.ts';
 
 interface Offered extends Omit<Action, 'token'> {
   readonly meaning: ActionMeaning;

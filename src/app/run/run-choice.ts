@@ -1,7 +1,7 @@
 /** Which run a command is about: the one whose id begins so, or without an id the only one that fits. */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import { isExpired } from '../../domain/policy/policy.ts';
 import type { Rendered } from '../../ports/chat.ts';
@@ -16,13 +16,13 @@ import {
   severalRunsFitWords,
   whichPlanTitle,
   whichRunTitle,
-} from '../../words/answers/which-run.ts';
-import { renderProblem, renderRefusal } from '../call/answer.ts';
-import { visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, withoutMarks } from '../line/name-word.ts';
-import { suggest } from '../line/suggest.ts';
-import { bare } from '../../domain/base/phrase.ts';
+} from '../../messages/answers/which-run.ts';
+import { renderProblem, renderRefusal } from '../context/answer.ts';
+import { visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, withoutMarks } from '../parser/name-word.ts';
+import { suggest } from '../parser/suggest.ts';
+import { bare } from '../../domain/common/rich-text.ts';
 import { expireOld, findVisible, visibleRuns, allRuns } from './visible-runs.ts';
 
 /** What a command is about, and its free text without the id that stood in it. */

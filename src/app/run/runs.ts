@@ -2,11 +2,11 @@
 import { runDetailData, runDetailMessage, runsData, runsMessage, runTextMessage } from '../../chat/views/run.ts';
 import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
-import type { Call } from '../call/call.ts';
+import type { Call } from '../context/command-context.ts';
 import { planViewOf } from './present.ts';
 import { chooseRun } from './run-choice.ts';
 import { expireOld, MOST_RECENT, visibleRuns } from './visible-runs.ts';
-import { prunedKey } from '../../engine/prune.ts';
+import { prunedKey } from '../../engine/completion/prune-backups.ts';
 import type { Rendered } from '../../ports/chat.ts';
 
 /** Without an id the list; when there is only one run, that one in full in the thread of the list. */

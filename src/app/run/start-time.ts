@@ -1,14 +1,14 @@
 /** When an approved run is to begin, as asked for with `--at`: a moment in UTC, or the cluster's next change window. */
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { parseMomentOrSpan } from '../../domain/incident/moment.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { parseMomentOrSpan } from '../../domain/time/parse-time.ts';
 import { nextOpening } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { Rendered } from '../../ports/chat.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { otherStartWords, type StartFault, startFaultWords } from '../../words/answers/start-time.ts';
-import { renderProblem, renderRefusal } from '../call/answer.ts';
-import { refusalOf } from '../call/authorise.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { otherStartWords, type StartFault, startFaultWords } from '../../messages/answers/start-time.ts';
+import { renderProblem, renderRefusal } from '../context/answer.ts';
+import { refusalOf } from '../context/authorise.ts';
 
 /** The word for the next change window. */
 export const WINDOW = 'window';

@@ -3,8 +3,8 @@
  * needs the store for every delivery. A chat that does not take it stops nothing.
  */
 import { message, text } from '../../chat/build.ts';
-import type { RunId } from '../../domain/base/ids.ts';
-import type { AppDeps } from '../call/deps.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import type { AppDeps } from '../context/deps.ts';
 
 export function createTeller({
   store,

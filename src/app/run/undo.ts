@@ -1,16 +1,16 @@
 /** The run that a rollback is to undo: of this cluster, over, and one that wrote a patch. */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Undo } from '../../domain/plan/effects.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { statesBefore } from '../../domain/run/run-machine.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Rendered } from '../../ports/chat.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { type NoUndo, noUndoWords } from '../../words/answers/undo.ts';
-import { renderRefusal } from '../call/answer.ts';
-import { refusalOf } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { lxd } from '../../domain/base/phrase.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { type NoUndo, noUndoWords } from '../../messages/answers/undo.ts';
+import { renderRefusal } from '../context/answer.ts';
+import { refusalOf } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { lxd } from '../../domain/common/rich-text.ts';
 import { runById } from './run-choice.ts';
 
 const UNDONE = statesBefore('rolled-back');

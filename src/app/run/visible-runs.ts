@@ -1,8 +1,8 @@
 /** The runs as a person finds them now. Those of clusters that the person may not view don't exist for them. */
-import { RUN_ID_PATTERN, type RunId } from '../../domain/base/ids.ts';
+import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
+import { visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
 import { expirePlans } from './waiting.ts';
 
 /** Closed approvals first, so that nobody approves a run whose time is over. */

@@ -1,8 +1,8 @@
 /** Plans that wait for an approval: one reminder when half of the time is over, one line when all of it is. */
 import type { Run } from '../../domain/run/run.ts';
-import { runWords } from '../../words/runs/run.ts';
-import type { AppDeps } from '../call/deps.ts';
-import { announce, announceEntry } from '../call/milestones.ts';
+import { runWords } from '../../messages/runs/run.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { announce, announceEntry } from '../context/milestones.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 

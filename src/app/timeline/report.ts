@@ -2,16 +2,16 @@
  * From the store to what an export is about, and from that to a file for a chat. Owns what belongs to a subject: the runs that its
  * entries name, and what members did, which is on record of the cluster alone. The formats are `report`'s.
  */
-import type { ClusterName, RunId } from '../../domain/base/ids.ts';
+import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { FilePart } from '../../ports/chat.ts';
 import { fileNameOf, FORMAT_WORDS, renderReport, type ReportFormat } from '../../report/formats.ts';
 import { createSubject, type ReportSubject, type SubjectKind } from '../../domain/timeline/subject.ts';
 import { reportSvg } from '../../report/svg/picture.ts';
-import type { AppDeps } from '../call/deps.ts';
+import type { AppDeps } from '../context/deps.ts';
 
 export interface Reported {
   readonly kind: SubjectKind;

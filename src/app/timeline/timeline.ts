@@ -1,23 +1,23 @@
 /** `timeline`: what is on record of an incident, a cluster, a run or everything that the person may see; in the thread, or as a file. */
 import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
-import type { RunId } from '../../domain/base/ids.ts';
+import type { RunId } from '../../domain/common/ids.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { FilePart, Rendered } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { FORMAT_WORDS, type ReportFormat } from '../../report/formats.ts';
-import { noTimelineWords } from '../../words/answers/lines.ts';
-import { noPictureWords, noteNext, perhapsArchived } from '../../words/answers/timelines.ts';
-import { answerProblem } from '../call/answer.ts';
-import { visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { findCluster } from '../call/clusters.ts';
-import { isConsoleAlone } from '../call/console-alone.ts';
+import { noTimelineWords } from '../../messages/answers/lines.ts';
+import { noPictureWords, noteNext, perhapsArchived } from '../../messages/answers/timelines.ts';
+import { answerProblem } from '../context/answer.ts';
+import { visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { findCluster } from '../context/clusters.ts';
+import { isConsoleAlone } from '../context/console-alone.ts';
 import { chooseIncident, findThreadCard } from '../incident/incident-choice.ts';
-import { isIdPrefix, readName, withoutMarks } from '../line/name-word.ts';
+import { isIdPrefix, readName, withoutMarks } from '../parser/name-word.ts';
 import { fileOf, subjectOf, type Reported } from './report.ts';
 import { chooseRun } from '../run/run-choice.ts';
-import { suggest } from '../line/suggest.ts';
-import { bare } from '../../domain/base/phrase.ts';
+import { suggest } from '../parser/suggest.ts';
+import { bare } from '../../domain/common/rich-text.ts';
 
 const MOST_SHOWN = 100;
 /** Of a file for a chat: while it is written nobody else is answered, which has to be over before anybody notices. */

@@ -2,10 +2,10 @@
  * What snapd must track and hold so that its next refresh neither undoes nor extends an upgrade. Installing a file keeps the tracked
  * channel, and the next refresh goes to that channel's head. Pure.
  */
-import type { MemberName } from '../../domain/base/ids.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import { fitsChannel, type ReleaseTable, snapTrackOf } from '../../domain/facts/release.ts';
-import type { NoTarget } from '../../words/answers/upgrade.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { fitsChannel, type ReleaseTable, snapTrackOf } from '../../domain/observation/release.ts';
+import type { NoTarget } from '../../messages/answers/upgrade.ts';
 import { headOf, type Known, RISKS, type UpgradeTarget } from './choose-revision.ts';
 
 export interface Tracking {

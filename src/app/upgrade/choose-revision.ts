@@ -2,13 +2,13 @@
  * Which revision an upgrade leads to: the newest of the channel that the members track, or the version, revision or channel that was named. Revisions are counted
  * per architecture, so each has its own. Pure: what members, store and table say comes in.
  */
-import type { MemberName } from '../../domain/base/ids.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
-import type { MemberAssessment } from '../../domain/diagnose/types.ts';
-import type { OfferAnswer } from '../../domain/facts/offer.ts';
-import { releaseOf } from '../../domain/facts/release.ts';
-import type { ChannelHead } from '../../domain/facts/staging.ts';
-import type { NoTarget } from '../../words/answers/upgrade.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { OfferAnswer } from '../../domain/observation/offer.ts';
+import { releaseOf } from '../../domain/observation/release.ts';
+import type { ChannelHead } from '../../domain/observation/staging.ts';
+import type { NoTarget } from '../../messages/answers/upgrade.ts';
 
 interface Build {
   readonly revision: string;

@@ -1,13 +1,13 @@
 /** Asks the members what the store offers them, and no more than it takes. */
-import type { MemberName } from '../../domain/base/ids.ts';
-import type { Diagnosis } from '../../domain/diagnose/types.ts';
-import type { ClusterConfig, Member } from '../../domain/facts/cluster.ts';
-import type { ClusterObservation } from '../../domain/facts/observation.ts';
-import type { OfferAnswer } from '../../domain/facts/offer.ts';
-import type { ChannelHead } from '../../domain/facts/staging.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import type { OfferAnswer } from '../../domain/observation/offer.ts';
+import type { ChannelHead } from '../../domain/observation/staging.ts';
 import { requestedTarget } from '../../domain/strategies/shared/target-build.ts';
 import { viewOf } from '../../domain/strategies/shared/view.ts';
-import type { AppDeps } from '../call/deps.ts';
+import type { AppDeps } from '../context/deps.ts';
 import type { Known } from './choose-revision.ts';
 
 interface Seen {

@@ -1,17 +1,17 @@
 /** Upgrades that are being prepared: there is no run yet, so they are kept here, one per cluster, where `abort` can reach them. */
-import type { ClusterName } from '../../domain/base/ids.ts';
-import { lxd, phrase } from '../../domain/base/phrase.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { lxd, phrase } from '../../domain/common/rich-text.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { describePerson } from '../../domain/policy/person.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { STAGING_CARD } from '../../words/cards/staging.ts';
-import { refuse } from '../call/answer.ts';
-import { refusalOf, refusedRole, visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import type { AppDeps } from '../call/deps.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { STAGING_CARD } from '../../messages/cards/staging.ts';
+import { refuse } from '../context/answer.ts';
+import { refusalOf, refusedRole, visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
 import { message, text } from '../../chat/build.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { whichRunTitle } from '../../words/answers/which-run.ts';
+import { whichRunTitle } from '../../messages/answers/which-run.ts';
 import { visibleRuns } from '../run/visible-runs.ts';
 
 const preparations = new WeakMap<AppDeps, Map<ClusterName, AbortController>>();

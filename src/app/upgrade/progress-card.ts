@@ -1,7 +1,7 @@
 /** One message that is edited while something takes minutes: at most every few seconds, in order, and only when it says something new. */
 import type { Rendered } from '../../ports/chat.ts';
-import type { Call } from '../call/call.ts';
-import type { Look } from '../look/look.ts';
+import type { Call } from '../context/command-context.ts';
+import type { Look } from '../status/inspect-cluster.ts';
 
 export interface ProgressCard {
   /** Not waited for; of several in a short time the last one counts. */

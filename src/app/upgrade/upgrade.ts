@@ -3,49 +3,49 @@
  * any other. Owns the way up to the plan; nothing that runs is changed on it.
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
-import { type MemberName, requireRunId, type RunId } from '../../domain/base/ids.ts';
-import { shortVersion } from '../../words/cards/values.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { Staging } from '../../domain/facts/staging.ts';
+import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
+import { shortVersion } from '../../messages/cards/values.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { Staging } from '../../domain/observation/staging.ts';
 import type { Planned } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalCode, RefusalReason } from '../../domain/plan/refusal.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery } from '../../domain/planner/index.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { Rendered } from '../../ports/chat.ts';
-import { VERBS } from '../../lxd/verbs/index.ts';
-import { notDone } from '../../words/answers/not-done.ts';
+import { VERBS } from '../../lxd/steps/index.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
 import {
   mendFirstWords,
   type NoTarget,
   noTargetNext,
   noTargetWords,
   otherFileWords,
-} from '../../words/answers/upgrade.ts';
-import { plannedInWords } from '../../words/planned.ts';
-import { stagingWords } from '../../words/staging.ts';
-import { refuse, renderRefusal } from '../call/answer.ts';
-import { refusalOf, refusedRole } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
-import { requireCluster } from '../call/clusters.ts';
-import { entryBy } from '../call/entries.ts';
-import { lookAt, type Look } from '../look/look.ts';
-import { planningPolicy, probeCluster } from '../look/probe-cluster.ts';
+} from '../../messages/answers/upgrade.ts';
+import { plannedInWords } from '../../messages/planned.ts';
+import { stagingWords } from '../../messages/staging.ts';
+import { refuse, renderRefusal } from '../context/answer.ts';
+import { refusalOf, refusedRole } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
+import { requireCluster } from '../context/clusters.ts';
+import { entryBy } from '../context/entries.ts';
+import { lookAt, type Look } from '../status/inspect-cluster.ts';
+import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
 import { compilePlan, draft, heldBy } from '../run/draft.ts';
 import { expireOld } from '../run/visible-runs.ts';
-import { keepCard, keepStaged, tidyStaged, whileStaging } from '../run/staged.ts';
+import { keepCard, keepStaged, tidyStaged, whileStaging } from '../staging/cleanup.ts';
 import { startTimeOf } from '../run/start-time.ts';
 import { chooseTracking, type Tracking } from './choose-channel.ts';
 import { chooseTarget, type Known, type UpgradeTarget } from './choose-revision.ts';
 import { readKnown } from './find-target.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
-import type { UpgradePreviewData } from '../../domain/data.ts';
+import type { UpgradePreviewData } from '../../domain/json-output.ts';
 import { orStopped } from '../../ports/abortable.ts';
-import { lineActions } from '../call/line-button.ts';
+import { lineActions } from '../context/line-button.ts';
 import { createProgressCard } from './progress-card.ts';
-import { lxd } from '../../domain/base/phrase.ts';
-import { STAGING_CARD } from '../../words/cards/staging.ts';
+import { lxd } from '../../domain/common/rich-text.ts';
+import { STAGING_CARD } from '../../messages/cards/staging.ts';
 
 export interface UpgradeRequest {
   /** A version, a revision or a channel; null for the newest of the tracked channel. */

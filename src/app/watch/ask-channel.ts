@@ -3,12 +3,12 @@
  * store, so that a restart asks and says nothing again. No look waits for it: an answer is there for the next one.
  */
 import pLimit from 'p-limit';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { ClusterName } from '../../domain/base/ids.ts';
-import type { ClusterObservation } from '../../domain/facts/observation.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { dueFollowers, type Follower, type OfferMemory, remember } from '../../domain/watch/offer-memory.ts';
 import { parseOfferMemory } from './remembered.ts';
-import type { OfferReader } from '../call/deps.ts';
+import type { OfferReader } from '../context/deps.ts';
 import type { WatchDeps } from './deps.ts';
 
 export interface ChannelAsker {

@@ -1,22 +1,22 @@
 /** `watch on|off|list|mute`: what people say about the watch, kept for good, and what is watched now. */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
-import { shortTime } from '../../words/cards/values.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { err } from '../../domain/base/result.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { shortTime } from '../../messages/cards/values.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { err } from '../../domain/common/result.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { describePerson } from '../../domain/policy/person.ts';
-import { noClusterAloneWords } from '../../words/answers/lines.ts';
-import { notDone } from '../../words/answers/not-done.ts';
-import { mutedWords, untilFault, watchedWords, watchNeedsClusterWords } from '../../words/watch.ts';
-import { answerProblem, refuse } from '../call/answer.ts';
-import { refusedRole, visibleClusters } from '../call/authorise.ts';
-import type { Call } from '../call/call.ts';
+import { noClusterAloneWords } from '../../messages/answers/lines.ts';
+import { notDone } from '../../messages/answers/not-done.ts';
+import { mutedWords, untilFault, watchedWords, watchNeedsClusterWords } from '../../messages/watch.ts';
+import { answerProblem, refuse } from '../context/answer.ts';
+import { refusedRole, visibleClusters } from '../context/authorise.ts';
+import type { Call } from '../context/command-context.ts';
 import { clusterOfChannel } from '../incident/incident-choice.ts';
-import { findMemberMemory } from '../look/member-states.ts';
+import { findMemberMemory } from '../status/member-states.ts';
 import { findWatchSetting, isMuted, periodOf, scopeOf, saveWatchSetting, type WatchSetting } from './settings.ts';
 import { parseUntil } from './until.ts';
 import { findWatchState } from './watch-once.ts';
-import { bare } from '../../domain/base/phrase.ts';
+import { bare } from '../../domain/common/rich-text.ts';
 
 export interface WatchLine {
   readonly act: 'on' | 'off' | 'list' | 'mute';

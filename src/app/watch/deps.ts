@@ -1,5 +1,5 @@
 /** What the watch is given of what the use cases have. Types alone. */
-import type { AppDeps } from '../call/deps.ts';
+import type { AppDeps } from '../context/deps.ts';
 
 export type WatchDeps = Pick<
   AppDeps,

@@ -1,9 +1,9 @@
 /** What the watch has kept, read back. What can't be read counts as not remembered: the worst is a thing said or asked twice. */
 import { z } from 'zod';
-import { parseJson } from '../../domain/base/json.ts';
+import { parseJson } from '../../domain/common/json.ts';
 import type { OfferMemory } from '../../domain/watch/offer-memory.ts';
 import { FIRST_STATE, type WatchState } from '../../domain/watch/state.ts';
-import { readableItems, readableValues } from '../call/stored.ts';
+import { readableItems, readableValues } from '../context/stored.ts';
 
 const MOMENT = z.number().nullable().catch(null);
 const COUNT = z.number().catch(0);

@@ -3,12 +3,12 @@
  * Owns that order and the durable record of what they said.
  */
 import { z } from 'zod';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { ClusterName } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { Store } from '../../ports/store.ts';
-import { isConsoleAlone } from '../call/console-alone.ts';
-import { parseJson } from '../../domain/base/json.ts';
+import { isConsoleAlone } from '../context/console-alone.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 export interface WatchSetting {
   /** What a person said; null while the configuration decides. */

@@ -2,28 +2,28 @@
  * What the watch says, made durable: an incident with its explanation in the thread, a warning in the channel, the end of an
  * incident. Everything goes through the store and its outbox. Saying the same twice adds nothing.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
-import { canonicalJson } from '../../domain/base/canonical.ts';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { canonicalJson } from '../../domain/common/canonical.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { requireIncidentId } from '../../domain/base/ids.ts';
+import { requireIncidentId } from '../../domain/common/ids.ts';
 import {
   INCIDENT_SEVERITIES,
   REOPEN_GRACE_MS,
   type Incident,
   type IncidentSeverity,
 } from '../../domain/incident/incident.ts';
-import type { WatchSays } from '../../domain/says/entry.ts';
+import type { WatchSays } from '../../domain/message-params/entry.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Word } from '../../domain/watch/decide.ts';
 import type { Address } from '../../ports/chat.ts';
-import { overWords, troubleTitle, troubleWords, forewarningWords } from '../../words/watch.ts';
-import { evidenceWords } from '../../words/evidence.ts';
-import { isConsoleAlone } from '../call/console-alone.ts';
-import { momentOf } from '../look/findings-memory.ts';
-import { announceEntry } from '../call/milestones.ts';
+import { overWords, troubleTitle, troubleWords, forewarningWords } from '../../messages/watch.ts';
+import { evidenceWords } from '../../messages/evidence.ts';
+import { isConsoleAlone } from '../context/console-alone.ts';
+import { momentOf } from '../status/findings-memory.ts';
+import { announceEntry } from '../context/milestones.ts';
 import type { WatchDeps } from './deps.ts';
-import { commandWords } from '../../domain/finding/way.ts';
+import { commandWords } from '../../domain/finding/remediation.ts';
 import { CHATS } from '../../domain/policy/person.ts';
 
 const ACTOR = 'lockstep';

@@ -5,10 +5,10 @@
 import { type ChannelAsker, createChannelAsker } from './ask-channel.ts';
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import type { ClusterName } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
 import { waitUntilNext } from '../../domain/watch/schedule.ts';
-import { findCluster } from '../call/clusters.ts';
+import { findCluster } from '../context/clusters.ts';
 import { findWatchSetting, periodOf, scopeOf } from './settings.ts';
 import type { WatchDeps } from './deps.ts';
 import { findWatchState, watchOnce, type Watched } from './watch-once.ts';

@@ -1,7 +1,7 @@
 /** The end of a silence as people write it: a span (`2h`), a time of day in UTC (`18:00`) or a moment (`2026-11-23 18:00Z`). */
-import { parseMomentOrSpan } from '../../domain/incident/moment.ts';
-import { err, type Result } from '../../domain/base/result.ts';
-import type { UntilFault } from '../../words/watch.ts';
+import { parseMomentOrSpan } from '../../domain/time/parse-time.ts';
+import { err, type Result } from '../../domain/common/result.ts';
+import type { UntilFault } from '../../messages/watch.ts';
 
 /** In ms. Whoever wants a longer silence turns the watch off. */
 const LONGEST_MS = 30 * 86_400_000;

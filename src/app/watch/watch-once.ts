@@ -2,17 +2,17 @@
  * One look of the watch at one cluster: probe, write down what changed, decide, say it, remember. What is said goes out before it is
  * remembered as said, and saying it again adds nothing: a process that dies in between repeats no word.
  */
-import type { ClusterConfig } from '../../domain/facts/cluster.ts';
-import { diagnose } from '../../domain/diagnose/index.ts';
-import type { ClusterName } from '../../domain/base/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { diagnose } from '../../domain/diagnosis/index.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
 import { isAtWork } from '../../domain/run/run.ts';
 import { decide, type Surroundings, afterRecovery } from '../../domain/watch/decide.ts';
 import { type Offered, offeredIn } from '../../domain/watch/offered.ts';
-import { type Sight, sightOf, type Trouble } from '../../domain/watch/sight.ts';
+import { type Sight, sightOf, type Trouble } from '../../domain/watch/assessment.ts';
 import { isWorthKeeping, type WatchState } from '../../domain/watch/state.ts';
 import { parseWatchState } from './remembered.ts';
 import type { Store } from '../../ports/store.ts';
-import { recordLook } from '../look/findings-memory.ts';
+import { recordLook } from '../status/findings-memory.ts';
 import type { ChannelAsker } from './ask-channel.ts';
 import type { WatchDeps } from './deps.ts';
 import { isMuted, type WatchSetting } from './settings.ts';

@@ -2,7 +2,7 @@
 import type { Platform } from '../../domain/policy/person.ts';
 import { message, nextCommand, text } from '../build.ts';
 import type { Message } from '../message.ts';
-import { platformName, ANSWER_CARD } from '../../words/cards/answers.ts';
+import { platformName, ANSWER_CARD } from '../../messages/cards/answers.ts';
 
 export function absentMessage(platform: Platform, reason: string): Message {
   const words = ANSWER_CARD.absent(platformName(platform));

@@ -1,14 +1,14 @@
 /** The short answers: a refusal, a problem, a check before a change. Each with its reason and the way forward. */
-import type { CheckData, ProblemData, RefusalData } from '../../domain/data.ts';
+import type { CheckData, ProblemData, RefusalData } from '../../domain/json-output.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
-import type { Problem } from '../../domain/base/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import { fitting, MOST_LINES } from '../budget.ts';
 import { fields, heading, message, nextCommand, nextWords, people, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
-import { orUnknown } from '../../words/cards/values.ts';
-import { plural } from '../../words/grammar.ts';
-import { VERDICT_WORDS, ANSWER_CARD } from '../../words/cards/answers.ts';
-import { phraseText } from '../../domain/base/phrase.ts';
+import { orUnknown } from '../../messages/cards/values.ts';
+import { plural } from '../../messages/grammar.ts';
+import { VERDICT_WORDS, ANSWER_CARD } from '../../messages/cards/answers.ts';
+import { phraseText } from '../../domain/common/rich-text.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
   return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: phraseText(refusal.next) };

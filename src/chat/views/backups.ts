@@ -1,12 +1,12 @@
 /** What copies a run left on its members: where, how large, with which hash, and what they are good for. */
-import type { BackupData } from '../../domain/data.ts';
+import type { BackupData } from '../../domain/json-output.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { StepSays } from '../../domain/says/step.ts';
+import type { StepSays } from '../../domain/message-params/step.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { isoTime } from '../../words/cards/values.ts';
-import { BACKUP_TABLE } from '../../words/cards/run.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { isoTime } from '../../messages/cards/values.ts';
+import { BACKUP_TABLE } from '../../messages/cards/run.ts';
 
 /** What a member says of its copy; null where it is none of that. */
 function copyOf(note: StepSays | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {

@@ -1,9 +1,9 @@
 /** The doctor's card: what fails and the next step for it; and all checks for its thread. */
-import type { DoctorData } from '../../domain/data.ts';
+import type { DoctorData } from '../../domain/json-output.ts';
 import { fitting, MOST_LINES } from '../budget.ts';
 import { heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message, Tone } from '../message.ts';
-import { plural } from '../../words/grammar.ts';
+import { plural } from '../../messages/grammar.ts';
 
 const SIGN = { ok: '✓', warn: '!', fail: '✗' } as const;
 

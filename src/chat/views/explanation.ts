@@ -2,17 +2,17 @@
  * The explanation: per finding the cause, the evidence and what to do. It is the thread post of `status` (shorter) and the answer
  * of `explain` (whole). Remote text stands in code blocks only.
  */
-import type { ExplanationData } from '../../domain/data.ts';
-import type { Diagnosis } from '../../domain/diagnose/types.ts';
+import type { ExplanationData } from '../../domain/json-output.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
-import { wayOf, causeOf, nextOf, titleOf } from '../../words/findings/index.ts';
-import { evidenceWords } from '../../words/evidence.ts';
-import { sentencesOf, listAll } from '../../words/grammar.ts';
+import { wayOf, causeOf, nextOf, titleOf } from '../../messages/findings/index.ts';
+import { evidenceWords } from '../../messages/evidence.ts';
+import { sentencesOf, listAll } from '../../messages/grammar.ts';
 import { code, divider, heading, message, note, strong, text, phraseParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { isoTime, SEVERITY_SIGN, shortTime } from '../../words/cards/values.ts';
+import { isoTime, SEVERITY_SIGN, shortTime } from '../../messages/cards/values.ts';
 import { toneOf } from './status.ts';
-import { EXPLANATION_CARD } from '../../words/cards/status.ts';
+import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 
 /** Evidence lines and extension names per finding. */
 export interface ExplanationDepth {

@@ -1,8 +1,8 @@
 /** Help, generated from the definitions of the commands: the list, and one command in full. */
-import type { HelpData } from '../../domain/data.ts';
+import type { HelpData } from '../../domain/json-output.ts';
 import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
-import { HELP_CARD } from '../../words/cards/answers.ts';
+import { HELP_CARD } from '../../messages/cards/answers.ts';
 
 /** What help says of a command; made from its definition. */
 export interface CommandDoc {

@@ -2,10 +2,10 @@
 import type { History } from '../../domain/watch/history.ts';
 import { note, table, text } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { shortTime } from '../../words/cards/values.ts';
-import { plural } from '../../words/grammar.ts';
-import { availabilityWords, STATUS_CARD } from '../../words/cards/status.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { shortTime } from '../../messages/cards/values.ts';
+import { plural } from '../../messages/grammar.ts';
+import { availabilityWords, STATUS_CARD } from '../../messages/cards/status.ts';
 
 const MOST_OUTAGES = 10;
 const MOST_REVISIONS = 20;

@@ -4,10 +4,10 @@ import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { standsWords } from '../../words/cards/values.ts';
-import { plural, listAll } from '../../words/grammar.ts';
-import { HOME_PAGE } from '../../words/cards/status.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { standsWords } from '../../messages/cards/values.ts';
+import { plural, listAll } from '../../messages/grammar.ts';
+import { HOME_PAGE } from '../../messages/cards/status.ts';
 
 export interface HomeView {
   readonly now: number;

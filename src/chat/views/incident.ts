@@ -1,17 +1,17 @@
 /** An incident as a card, as the answer to a change of it, and the list of them; with their data. */
-import type { IncidentData, IncidentsData } from '../../domain/data.ts';
-import { assertNever } from '../../domain/base/assert-never.ts';
+import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Moment } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { shortened } from '../../words/grammar.ts';
+import { shortened } from '../../messages/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime, isoTime, shortTime } from '../../words/cards/values.ts';
-import { headlineOf, type Standing } from '../../words/cards/headline.ts';
+import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
+import { headlineOf, type Standing } from '../../messages/cards/headline.ts';
 import { approvalBlocks, type PlanView } from './plan.ts';
-import { headOf } from '../../words/cards/run.ts';
+import { headOf } from '../../messages/cards/run.ts';
 import { progressBlocks, toneOfRun } from './run.ts';
-import { incidentsTitle, INCIDENT_CARD } from '../../words/cards/incident.ts';
+import { incidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };

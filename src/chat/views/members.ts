@@ -1,10 +1,10 @@
 /** The members of a cluster in a few rows: those that are alike in one, the troubled first. Pure. */
-import type { DaemonWord } from '../../domain/data.ts';
-import type { MemberAssessment } from '../../domain/diagnose/types.ts';
-import { releaseOf } from '../../domain/facts/release.ts';
-import { DAEMON_SIGN } from '../../words/cards/values.ts';
-import { plural } from '../../words/grammar.ts';
-import { STATUS_CARD } from '../../words/cards/status.ts';
+import type { DaemonWord } from '../../domain/json-output.ts';
+import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
+import { releaseOf } from '../../domain/observation/release.ts';
+import { DAEMON_SIGN } from '../../messages/cards/values.ts';
+import { plural } from '../../messages/grammar.ts';
+import { STATUS_CARD } from '../../messages/cards/status.ts';
 
 /** Beyond that the rest is one row. */
 const MOST_ROWS = 4;

@@ -4,10 +4,10 @@ import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { History } from '../../domain/watch/history.ts';
 import { heading, message, note, table } from '../build.ts';
 import type { Block, Message } from '../message.ts';
-import { shortTime } from '../../words/cards/values.ts';
-import { describeDuration } from '../../words/spans.ts';
+import { shortTime } from '../../messages/cards/values.ts';
+import { describeDuration } from '../../messages/spans.ts';
 import { historyBlocks } from './history.ts';
-import { earlierWords, STATUS_CARD } from '../../words/cards/status.ts';
+import { earlierWords, STATUS_CARD } from '../../messages/cards/status.ts';
 
 /** Of the asked span; the timeline has them all. */
 const MOST_ENTRIES = 30;

@@ -2,16 +2,16 @@
  * The approval card: what will happen on each member, its outage, what becomes of instances, what can't be undone, how it is
  * rolled back, who may approve and until when. Owns the card and its `data`.
  */
-import type { PlanData } from '../../domain/data.ts';
-import { momentWords, describeDuration } from '../../words/spans.ts';
+import type { PlanData } from '../../domain/json-output.ts';
+import { momentWords, describeDuration } from '../../messages/spans.ts';
 import { isBreakGlass } from '../../domain/strategies/index.ts';
 import { takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
-import type { Lapsed } from '../../domain/policy/standing.ts';
+import type { Lapsed } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
-import { lapsedWords } from '../../words/access.ts';
-import { planWords } from '../../words/plans/index.ts';
-import { stageTitle } from '../../words/plans/stages.ts';
-import { takeOverWords } from '../../words/plans/take-over.ts';
+import { lapsedWords } from '../../messages/access.ts';
+import { planWords } from '../../messages/plans/index.ts';
+import { stageTitle } from '../../messages/plans/stages.ts';
+import { takeOverWords } from '../../messages/plans/take-over.ts';
 import {
   code,
   fields,
@@ -28,11 +28,18 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { clockTime, isoTime } from '../../words/cards/values.ts';
-import { briefOf, type UpgradeAside } from '../../words/cards/brief.ts';
-import { listAll } from '../../words/grammar.ts';
-import { waitsWords, guardWords, needsWords, nobodyMayWords, askedWords, PLAN_CARD } from '../../words/cards/plan.ts';
-import { strategyWords } from '../../words/strategies.ts';
+import { clockTime, isoTime } from '../../messages/cards/values.ts';
+import { briefOf, type UpgradeAside } from '../../messages/cards/brief.ts';
+import { listAll } from '../../messages/grammar.ts';
+import {
+  waitsWords,
+  guardWords,
+  needsWords,
+  nobodyMayWords,
+  askedWords,
+  PLAN_CARD,
+} from '../../messages/cards/plan.ts';
+import { strategyWords } from '../../messages/strategies.ts';
 
 export interface PlanView {
   /** Null for a dry run. */

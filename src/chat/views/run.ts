@@ -2,18 +2,18 @@
  * A run: its card, edited in place, with one line of progress and what a person has to decide; the whole of it for whoever asks; the list
  * of runs. Owns their `data`.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
-import type { RunData, RunsData } from '../../domain/data.ts';
-import { momentWords, describeDuration } from '../../words/spans.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { RunData, RunsData } from '../../domain/json-output.ts';
+import { momentWords, describeDuration } from '../../messages/spans.ts';
 import { takesGlass } from '../../domain/plan/plan.ts';
 import { isAppointed, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
-import { followUpWords } from '../../words/plans/index.ts';
-import { stageTitle } from '../../words/plans/stages.ts';
-import { cardWords } from '../../words/runs/run.ts';
-import { stepWords } from '../../words/runs/step.ts';
+import { followUpWords } from '../../messages/plans/index.ts';
+import { stageTitle } from '../../messages/plans/stages.ts';
+import { cardWords } from '../../messages/runs/run.ts';
+import { stepWords } from '../../messages/runs/step.ts';
 import { backupBlocks, backupsOf } from './backups.ts';
 import { fitting } from '../budget.ts';
-import { sentencesOf } from '../../words/grammar.ts';
+import { sentencesOf } from '../../messages/grammar.ts';
 import {
   code,
   fields,
@@ -29,11 +29,27 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { exactTexts } from './plan.ts';
-import { againCommand, describeSoFar, isoTime, shortTime, standsWords, STEP_SIGN } from '../../words/cards/values.ts';
+import {
+  againCommand,
+  describeSoFar,
+  isoTime,
+  shortTime,
+  standsWords,
+  STEP_SIGN,
+} from '../../messages/cards/values.ts';
 import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
-import { headOf, gapWords, whereOf, decidedBy, tookOf, countsOf, runsTitle, RUN_CARD } from '../../words/cards/run.ts';
-import { phraseText, startOf } from '../../domain/base/phrase.ts';
-import { strategyWords } from '../../words/strategies.ts';
+import {
+  headOf,
+  gapWords,
+  whereOf,
+  decidedBy,
+  tookOf,
+  countsOf,
+  runsTitle,
+  RUN_CARD,
+} from '../../messages/cards/run.ts';
+import { phraseText, startOf } from '../../domain/common/rich-text.ts';
+import { strategyWords } from '../../messages/strategies.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 
 export function runData(run: Run): RunData {

@@ -1,11 +1,11 @@
 /** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
-import type { MemberName } from '../../domain/base/ids.ts';
-import type { Staging } from '../../domain/facts/staging.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { Staging } from '../../domain/observation/staging.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
-import { listAll, plural } from '../../words/grammar.ts';
-import { PREVIEW_CARD, STAGING_CARD } from '../../words/cards/staging.ts';
-import type { UpgradePreviewData } from '../../domain/data.ts';
+import { listAll, plural } from '../../messages/grammar.ts';
+import { PREVIEW_CARD, STAGING_CARD } from '../../messages/cards/staging.ts';
+import type { UpgradePreviewData } from '../../domain/json-output.ts';
 
 export interface StagingView {
   readonly cluster: string;

@@ -2,22 +2,22 @@
  * The status card: how a cluster stands, in one look. Owns the card and its `data`; the explanation is a view of its own. Facts
  * that are not known read `?` here and are null in the data.
  */
-import type { StatusData } from '../../domain/data.ts';
-import type { Diagnosis, MemberAssessment } from '../../domain/diagnose/types.ts';
+import type { StatusData } from '../../domain/json-output.ts';
+import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { releaseOf } from '../../domain/facts/release.ts';
-import { plainTitleOf, titleOf } from '../../words/findings/index.ts';
+import { releaseOf } from '../../domain/observation/release.ts';
+import { plainTitleOf, titleOf } from '../../messages/findings/index.ts';
 import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
-import { shortened, plural } from '../../words/grammar.ts';
+import { shortened, plural } from '../../messages/grammar.ts';
 import { heading, message, note, phraseParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime, isoTime } from '../../words/cards/values.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { headlineOf, standingsOf } from '../../words/cards/headline.ts';
+import { clockTime, isoTime } from '../../messages/cards/values.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { headlineOf, standingsOf } from '../../messages/cards/headline.ts';
 import { memberRows } from './members.ts';
-import { STATUS_CARD, askingWords, type ProbeAttempt } from '../../words/cards/status.ts';
-import type { StartedRun } from '../../domain/says/acts.ts';
-import { startedRunWords } from '../../words/acts.ts';
+import { STATUS_CARD, askingWords, type ProbeAttempt } from '../../messages/cards/status.ts';
+import type { StartedRun } from '../../domain/message-params/acts.ts';
+import { startedRunWords } from '../../messages/acts.ts';
 
 export interface StatusView {
   readonly cluster: string;

@@ -1,11 +1,11 @@
 /** The timeline as a card, and one entry as a line in a run's thread. */
-import type { TimelineData } from '../../domain/data.ts';
+import type { TimelineData } from '../../domain/json-output.ts';
 import { saysOf } from '../../domain/timeline/older-texts.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { entryWords } from '../../words/runs/run.ts';
-import { entryNumbersWords } from '../../words/entries.ts';
-import { shortened, plural } from '../../words/grammar.ts';
+import { entryWords } from '../../messages/runs/run.ts';
+import { entryNumbersWords } from '../../messages/entries.ts';
+import { shortened, plural } from '../../messages/grammar.ts';
 import {
   code,
   heading,
@@ -21,10 +21,10 @@ import {
   phraseParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { isoTime, shortTime } from '../../words/cards/values.ts';
-import { TIMELINE_CARD } from '../../words/cards/timeline.ts';
-import { joined, phraseText } from '../../domain/base/phrase.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { isoTime, shortTime } from '../../messages/cards/values.ts';
+import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
+import { joined, phraseText } from '../../domain/common/rich-text.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {

@@ -1,11 +1,11 @@
 /** What is watched, how often, and what the watch makes of it: one table for all clusters, with its data. */
-import type { WatchData } from '../../domain/data.ts';
+import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { describeDuration } from '../../words/spans.ts';
-import { isoTime, shortTime } from '../../words/cards/values.ts';
-import { plural } from '../../words/grammar.ts';
-import { STATUS_CARD } from '../../words/cards/status.ts';
+import { describeDuration } from '../../messages/spans.ts';
+import { isoTime, shortTime } from '../../messages/cards/values.ts';
+import { plural } from '../../messages/grammar.ts';
+import { STATUS_CARD } from '../../messages/cards/status.ts';
 
 export interface WatchedCluster {
   readonly cluster: string;

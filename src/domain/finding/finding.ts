@@ -1,9 +1,9 @@
 /** What diagnosis says of a cluster: a kind with its values, the evidence, and what to do next. */
-import type { MemberName } from '../base/ids.ts';
-import type { ActSays } from '../says/acts.ts';
-import type { Told } from '../says/index.ts';
-import type { EvidenceSays } from '../says/evidence.ts';
-import type { Way, WayCommand } from './way.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { ActSays } from '../message-params/acts.ts';
+import type { Told } from '../message-params/index.ts';
+import type { EvidenceSays } from '../message-params/evidence.ts';
+import type { Way, WayCommand } from './remediation.ts';
 import { FINDING_KINDS } from './finding-kinds.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';

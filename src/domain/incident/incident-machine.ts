@@ -5,10 +5,10 @@
  * `mitigated` means that the harm is over, `resolved` that the matter is closed. Opening it again forgets who acknowledged and
  * mitigated it the last time: the timeline keeps that.
  */
-import { assertNever } from '../base/assert-never.ts';
+import { assertNever } from '../common/assert-never.ts';
 import { incidentEntry, type Incident, type IncidentSeverity, type IncidentState, type Moment } from './incident.ts';
-import { err, ok, type Result } from '../base/result.ts';
-import type { IncidentSays } from '../says/incident.ts';
+import { err, ok, type Result } from '../common/result.ts';
+import type { IncidentSays } from '../message-params/incident.ts';
 import type { UntoldEntry } from '../timeline/timeline.ts';
 
 export type IncidentChange =

@@ -3,9 +3,9 @@
  * record and the entries of its life; which change may follow which is in `incident-machine.ts`. A cluster has at most one that
  * is not resolved: what comes after joins it.
  */
-import type { ClusterName, IncidentId, RunId } from '../base/ids.ts';
+import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { Platform } from '../policy/person.ts';
-import type { IncidentSays } from '../says/incident.ts';
+import type { IncidentSays } from '../message-params/incident.ts';
 import type { UntoldEntry } from '../timeline/timeline.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;

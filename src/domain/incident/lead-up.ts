@@ -5,9 +5,9 @@
  * It is what was recorded since trouble began, and where the cause is known, the entry that told it first, however old it is.
  */
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { IncidentId } from '../base/ids.ts';
+import type { IncidentId } from '../common/ids.ts';
 import { toldState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
-import { isSideRemark } from '../watch/sight.ts';
+import { isSideRemark } from '../watch/assessment.ts';
 
 /** What whoever opens it knows of its cause. */
 export interface Because {

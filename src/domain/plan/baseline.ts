@@ -1,5 +1,5 @@
 /** What the end of a run is compared with. */
-import type { MemberName } from '../base/ids.ts';
+import type { MemberName } from '../common/ids.ts';
 
 export interface MemberTarget {
   readonly member: MemberName;

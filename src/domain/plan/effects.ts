@@ -1,7 +1,14 @@
 /** What a strategy tells of its plan, beside the steps. */
-import type { MemberName, RunId } from '../base/ids.ts';
-import type { BackupPolicy } from '../facts/cluster.ts';
-import type { FollowUpSays, InstancesSays, LastingSays, OutageSays, RollbackSays, WarningSays } from '../says/plan.ts';
+import type { MemberName, RunId } from '../common/ids.ts';
+import type { BackupPolicy } from '../observation/cluster.ts';
+import type {
+  FollowUpSays,
+  InstancesSays,
+  LastingSays,
+  OutageSays,
+  RollbackSays,
+  WarningSays,
+} from '../message-params/plan.ts';
 
 /** What a person has to know before approving. */
 export interface PlanEffects {

@@ -3,10 +3,10 @@
  * itself (heartbeats, restart counters, pids, log times, clocks, what a daemon in a crash loop looks like at one moment) stays out, or no
  * approval would ever hold; planning anew asks for the rest.
  */
-import { canonicalJson, sha256 } from '../base/canonical.ts';
-import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
-import type { ClusterObservation, MemberFacts, MemberObservation } from '../facts/observation.ts';
-import type { PlanFact } from '../says/plan-fact.ts';
+import { canonicalJson, sha256 } from '../common/canonical.ts';
+import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
+import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
+import type { PlanFact } from '../message-params/plan-fact.ts';
 
 /** What could not be read is left out: nothing is known to have changed then. */
 export function planFacts(observation: ClusterObservation, diagnosis: Diagnosis): readonly PlanFact[] {

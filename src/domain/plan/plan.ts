@@ -2,7 +2,7 @@
  * A plan: abstract steps in stages, with all that a person must know before approving. Steps of one stage run side by side,
  * stages one after the other. `lxd/compile` turns each step into the text that the member's shell runs; the digest covers that text.
  */
-import type { ClusterName, RunId } from '../base/ids.ts';
+import type { ClusterName, RunId } from '../common/ids.ts';
 import type { StoredFacts } from './plan-facts.ts';
 import type { TakenOver } from './take-over.ts';
 import type { PlanStage } from './step.ts';

@@ -1,6 +1,6 @@
 /** Why something is not done. The codes are part of the JSON lines. */
-import type { ClusterName } from '../base/ids.ts';
-import type { Phrase } from '../base/phrase.ts';
+import type { ClusterName } from '../common/ids.ts';
+import type { Phrase } from '../common/rich-text.ts';
 
 export const REFUSAL_CODES = [
   'in-step',

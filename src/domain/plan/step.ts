@@ -1,5 +1,5 @@
 /** The steps of a plan, as they are stored and approved: a verb with its values, on one member. */
-import type { MemberName, RunId } from '../base/ids.ts';
+import type { MemberName, RunId } from '../common/ids.ts';
 
 /** `read` may be repeated freely; `idempotent` may be repeated after a look; `once` only when verify is conclusive that it did not happen. */
 export type StepEffect = 'read' | 'idempotent' | 'once';

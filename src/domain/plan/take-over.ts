@@ -2,9 +2,9 @@
  * Taking a cluster over from another installation of Lockstep that is gone: who holds it, what its run had planned, and the observation
  * without what the take-over itself removes, so that one plans for the cluster as it will be then. Pure.
  */
-import { foreignMarker } from '../diagnose/held.ts';
-import { patchMark, requireRunId, type MemberName, type RunId } from '../base/ids.ts';
-import type { ClusterObservation, MemberObservation } from '../facts/observation.ts';
+import { foreignMarker } from '../diagnosis/held.ts';
+import { patchMark, requireRunId, type MemberName, type RunId } from '../common/ids.ts';
+import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 
 /** What is found on members of a run. */
 export type TraceCode = 'backup' | 'patch-unread' | 'patch-taken' | 'hold';

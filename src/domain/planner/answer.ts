@@ -1,10 +1,10 @@
-/** What the planner answers, as values. `src/words/planned.ts` has the sentences. */
+/** What the planner answers, as values. `src/messages/planned.ts` has the sentences. */
 import type { FindingWay } from '../finding/finding.ts';
-import type { ClusterName } from '../base/ids.ts';
+import type { ClusterName } from '../common/ids.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Strategy } from '../strategies/index.ts';
-import type { RefusalSays } from '../says/refusals/index.ts';
+import type { RefusalSays } from '../message-params/refusals/index.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 
 export interface Next {

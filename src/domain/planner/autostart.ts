@@ -2,7 +2,7 @@
  * Instances that LXD itself will start when it becomes ready (recovery rules, "Before"): what a person would otherwise be surprised
  * by. Owns who is concerned and the bounded lists; unknown is null, never an empty list.
  */
-import type { AutostartFacts } from '../facts/observation.ts';
+import type { AutostartFacts } from '../observation/observation.ts';
 import type { MemberStarts } from '../plan/effects.ts';
 import type { StrategyRules } from '../strategies/strategy.ts';
 import type { PlannerView, ReachedMember } from '../strategies/shared/view.ts';

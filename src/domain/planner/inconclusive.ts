@@ -2,9 +2,9 @@
  * Whether another probe a few seconds later could give a different answer. A busy host misses a probe's time limits, and members in a
  * crash loop are often caught between two states. This only decides on probing again: an inconclusive probe never permits a change.
  */
-import { isWrapper, newestFatal, WAITING_FOR_LEADER } from '../diagnose/log.ts';
-import type { Diagnosis } from '../diagnose/types.ts';
-import type { ClusterObservation, MemberFacts, MemberObservation } from '../facts/observation.ts';
+import { isWrapper, newestFatal, WAITING_FOR_LEADER } from '../diagnosis/log.ts';
+import type { Diagnosis } from '../diagnosis/types.ts';
+import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 

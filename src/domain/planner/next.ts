@@ -2,14 +2,14 @@
  * The way forward of a refusal: one act, with the command that can be typed. The first reason decides, since the guards stand in
  * the order in which a person has to clear them. A finding that would send somebody to this refusal leads on by the same act.
  */
-import { namesOf } from '../diagnose/text.ts';
+import { namesOf } from '../diagnosis/text.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { FindingWay } from '../finding/finding.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import { type Strategy, RULES } from '../strategies/index.ts';
-import type { ActSays, Chore } from '../says/acts.ts';
-import type { ByHand } from '../says/by-hand.ts';
-import { commandTo } from '../finding/way.ts';
+import type { ActSays, Chore } from '../message-params/acts.ts';
+import type { ByHand } from '../message-params/by-hand.ts';
+import { commandTo } from '../finding/remediation.ts';
 import { removeDeadByHand, rollForwardByHand, sqlByHand, startByHand } from '../strategies/shared/by-hand.ts';
 import { diagnosedWay } from './diagnosed.ts';
 import { heldByHand } from '../strategies/shared/guard-held.ts';

@@ -2,13 +2,13 @@
  * Whether the remaining steps of a partly executed plan still fit the cluster. Planning again cannot answer that, because the run has
  * changed the cluster itself. So the plan's facts are compared with a fresh probe, allowing for what its own steps explain.
  */
-import type { MemberAssessment } from '../diagnose/types.ts';
+import type { MemberAssessment } from '../diagnosis/types.ts';
 import { changedFacts, factsOf, planFacts } from '../plan/plan-facts.ts';
 import type { PatchParams, StepKind } from '../plan/step.ts';
 import type { Run } from '../run/run.ts';
 import { type RunStep, stepsOf } from '../run/steps.ts';
-import type { MisfitSays } from '../says/misfit.ts';
-import type { PlanFact } from '../says/plan-fact.ts';
+import type { MisfitSays } from '../message-params/misfit.ts';
+import type { PlanFact } from '../message-params/plan-fact.ts';
 import type { ProbeResult } from './inconclusive.ts';
 
 interface Situation extends ProbeResult {

@@ -1,6 +1,6 @@
 /** From drafts of stages to numbered stages and steps. What a repetition would do, and how long each may take, is the verb's to say. */
 import type { PlanStage, PlanStep, StepCall } from '../plan/step.ts';
-import type { VerbFacts, Verbs } from '../plan/verb.ts';
+import type { VerbFacts, Verbs } from '../plan/step-type.ts';
 import type { StageDraft } from '../strategies/shared/drafts.ts';
 import type { ReachedMember } from '../strategies/shared/view.ts';
 

@@ -2,7 +2,7 @@
  * Whether a moment lies in a change window. Owns the reading of `days`, `from`, `to` and the time zone; has no clock.
  * The days are those on which the window opens: `fri 22:00–02:00` is open on Saturday at one o'clock.
  */
-import type { ChangeWindow, Weekday } from '../facts/cluster.ts';
+import type { ChangeWindow, Weekday } from '../observation/cluster.ts';
 
 const WEEK: readonly Weekday[] = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 const MINUTES_PER_DAY = 24 * 60;

@@ -5,13 +5,13 @@
  * Operators and approvers may view. With roles omitted, configuration gives viewers `*` and nobody else: read-only.
  */
 import { isWithin } from './change-window.ts';
-import { assertNever } from '../base/assert-never.ts';
-import type { ClusterConfig } from '../facts/cluster.ts';
+import { assertNever } from '../common/assert-never.ts';
+import type { ClusterConfig } from '../observation/cluster.ts';
 import { principalOf, type Person } from './person.ts';
 import { takesGlass, type Plan } from '../plan/plan.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Run } from '../run/run.ts';
-import type { AccessSays } from '../says/access.ts';
+import type { AccessSays } from '../message-params/access.ts';
 
 export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
 

@@ -1,8 +1,8 @@
-/** What the engine and the commands both need to know about admitting a run to `running`. The check itself is `src/engine/admission.ts`. */
-import type { RunId } from '../base/ids.ts';
-import { changesMember, type Verbs } from '../plan/verb.ts';
-import type { CountSays } from '../says/access.ts';
-import type { RunSays } from '../says/run.ts';
+/** What the engine and the commands both need to know about admitting a run to `running`. The check itself is `src/engine/admission/admit.ts`. */
+import type { RunId } from '../common/ids.ts';
+import { changesMember, type Verbs } from '../plan/step-type.ts';
+import type { CountSays } from '../message-params/access.ts';
+import type { RunSays } from '../message-params/run.ts';
 import type { Run } from './run.ts';
 import { stepsOf } from './steps.ts';
 

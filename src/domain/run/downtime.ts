@@ -3,7 +3,7 @@
  * long before the end of its step these happened, so the members' clocks need not agree.
  */
 import type { Plan } from '../plan/plan.ts';
-import type { Downtime } from '../says/plan.ts';
+import type { Downtime } from '../message-params/plan.ts';
 import type { Run, StepRecord } from './run.ts';
 
 /** A member that answered at once may have done so earlier. It counts only if the wait began this soon after the step before, in ms. */

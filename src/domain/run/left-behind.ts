@@ -1,10 +1,10 @@
 /** What a run has set on its members and not taken back, as far as its own record tells. */
 import type { Plan } from '../plan/plan.ts';
 import type { StepKind } from '../plan/step.ts';
-import type { RunSays } from '../says/run.ts';
+import type { RunSays } from '../message-params/run.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, stepsOf } from './steps.ts';
-import type { MemberName } from '../base/ids.ts';
+import type { MemberName } from '../common/ids.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 

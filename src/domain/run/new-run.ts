@@ -1,5 +1,5 @@
 /** A run as it comes to be: drafted, with no step begun and nobody's word on it. Holds no clock and no ids: both are given. */
-import { digest } from '../base/digest.ts';
+import { digest } from '../plan/digest.ts';
 import type { Run } from './run.ts';
 
 export type RunDraft = Pick<

@@ -8,7 +8,7 @@
  * A run that has changed nothing and is not admitted ends as `stale`. A refused resume goes from `paused` to `paused`, with its reason.
  * `rolled-back` is set by the end of another run, which undid this one.
  */
-import { err, ok, type Result } from '../base/result.ts';
+import { err, ok, type Result } from '../common/result.ts';
 import { RUN_STATES, type RunState, type StepState } from './run.ts';
 
 export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = {

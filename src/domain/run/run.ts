@@ -1,9 +1,9 @@
 /** A run of a plan, its states and records. The transitions are in `run-machine.ts`; the store keeps these values. */
-import type { ClusterName, IncidentId, MemberName, RunId } from '../base/ids.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Strategy } from '../strategies/index.ts';
-import type { RunSays } from '../says/run.ts';
-import type { StepSays } from '../says/step.ts';
+import type { RunSays } from '../message-params/run.ts';
+import type { StepSays } from '../message-params/step.ts';
 
 /** No run becomes `drafted` or `superseded`; both can stand in what an earlier version stored. */
 export const RUN_STATES = [

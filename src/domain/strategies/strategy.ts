@@ -1,6 +1,6 @@
 /** All that is known of one strategy. Each has a folder of its own; what several share is in `shared`. */
 import type { GivenUp, PlanEffects, UpgradeFacts } from '../plan/effects.ts';
-import type { ByHand } from '../says/by-hand.ts';
+import type { ByHand } from '../message-params/by-hand.ts';
 import type { StageDraft } from './shared/drafts.ts';
 import type { PlannedTargets } from './shared/targets.ts';
 import type { Reason } from './shared/reasons.ts';

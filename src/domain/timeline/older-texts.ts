@@ -3,11 +3,11 @@
  * written today never comes here.
  */
 import { FINDING_KINDS, type FindingKind } from '../finding/finding-kinds.ts';
-import type { MemberName } from '../base/ids.ts';
+import type { MemberName } from '../common/ids.ts';
 import type { RunState } from '../run/run.ts';
-import type { EntrySays } from '../says/entry.ts';
-import type { RunSays } from '../says/run.ts';
-import type { StepSays } from '../says/step.ts';
+import type { EntrySays } from '../message-params/entry.ts';
+import type { RunSays } from '../message-params/run.ts';
+import type { StepSays } from '../message-params/step.ts';
 import type { TimelineEntry, TimelineKind } from './timeline.ts';
 
 const ANSWER = /^([a-z-]{1,20})((?: [a-z0-9-]{1,40}=\S{0,200})+)$/;

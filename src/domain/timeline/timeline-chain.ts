@@ -3,7 +3,7 @@
  * checked; holds no storage. It shows that an entry in the middle was changed, left out or put in. A cut tail, or an older copy
  * of the whole, is a valid chain: only a head kept elsewhere (`expected`) shows that.
  */
-import { canonicalJson, sha256 } from '../base/canonical.ts';
+import { canonicalJson, sha256 } from '../common/canonical.ts';
 import { extrasOf, type TimelineEntry } from './timeline.ts';
 
 /** What the first entry carries as its previous hash. */

@@ -3,8 +3,8 @@
  * `timeline-chain.ts` computes and checks the chain.
  */
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { ClusterName, IncidentId, MemberName, RunId } from '../base/ids.ts';
-import type { EntrySays, WatchSays } from '../says/entry.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
+import type { EntrySays, WatchSays } from '../message-params/entry.ts';
 
 export const TIMELINE_KINDS = [
   'finding-appeared',

@@ -2,8 +2,8 @@
  * From what the watch remembers and what it sees now to what it remembers next and what it says. Pure. Nothing is said that one
  * look alone saw, nothing is said twice before it is over, and an absence counts only when every member answered.
  */
-import type { MemberName } from '../base/ids.ts';
-import type { Sight, Trouble } from './sight.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { Sight, Trouble } from './assessment.ts';
 import type { Suspicion, WatchState } from './state.ts';
 
 /** Members that are ahead wait by design for so long; after it the refresh is stuck. In ms. */

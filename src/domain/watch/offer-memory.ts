@@ -3,9 +3,9 @@
  * architecture are asked in turn, one at a time: the answer is normally the same for all of them, and a member that can't reach the
  * store, or that a staged release leaves out, does not make the watch blind. Owns the record.
  */
-import type { MemberName } from '../base/ids.ts';
-import type { ClusterObservation, SnapFacts } from '../facts/observation.ts';
-import type { Offer, OfferAnswer } from '../facts/offer.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { ClusterObservation, SnapFacts } from '../observation/observation.ts';
+import type { Offer, OfferAnswer } from '../observation/offer.ts';
 
 /** Between two questions about one channel, in ms: snapd itself asks the store as often. */
 const ASK_AGAIN_MS = 6 * 3_600_000;

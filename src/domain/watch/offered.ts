@@ -4,13 +4,13 @@
  * Pure: from a look and from what snapd said at another time. Not part of the diagnosis: only the watch asks the store, and a look
  * that did not ask must not seem to have seen the warning go.
  */
-import { buildOf } from '../diagnose/text.ts';
-import type { Diagnosis, MemberAssessment } from '../diagnose/types.ts';
+import { buildOf } from '../diagnosis/text.ts';
+import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
-import type { ClusterObservation } from '../facts/observation.ts';
-import { findRelease, trackOf, releaseOf, type ReleaseTable } from '../facts/release.ts';
-import type { Direction } from '../says/offer.ts';
-import { commandTo } from '../finding/way.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import { findRelease, trackOf, releaseOf, type ReleaseTable } from '../observation/release.ts';
+import type { Direction } from '../message-params/offer.ts';
+import { commandTo } from '../finding/remediation.ts';
 import { type Asked, findAsked, type Follower, followersOf, type OfferMemory } from './offer-memory.ts';
 
 /** A member that does not have it yet. */

@@ -2,7 +2,7 @@
  * The release table and the log patterns as values. Owns decoding of the two JSON files beside it and nothing else; each file
  * names its own source. Domain code gets these values handed in and never imports this module.
  */
-import type { Release, ReleaseTable } from '../../domain/facts/release.ts';
+import type { Release, ReleaseTable } from '../../domain/observation/release.ts';
 import patternData from './log-patterns.json' with { type: 'json' };
 import releaseData from './releases.json' with { type: 'json' };
 

@@ -1,10 +1,10 @@
 /** Answers of the daemon's API: readiness, `/1.0`, the cluster's members. Each with its envelope (curl) or bare (`lxc query`). */
-import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/facts/observation.ts';
-import { err, ok } from '../../domain/base/result.ts';
+import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/observation/observation.ts';
+import { err, ok } from '../../domain/common/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { isRecord, parseJson } from '../../domain/base/json.ts';
-import { UNREAD } from '../../words/unread.ts';
+import { isRecord, parseJson } from '../../domain/common/json.ts';
+import { UNREAD } from '../../messages/unread.ts';
 
 const MOST_EXTENSIONS = 5000;
 const MOST_MEMBERS = 2000;

@@ -2,8 +2,8 @@
  * Which instances LXD will start by itself, from the live database or the copy on disk. The statement always gives one row of empty
  * cells, so that none to start and nothing read are told apart.
  */
-import type { AutostartFacts } from '../../domain/facts/observation.ts';
-import { MOST_AUTOSTART } from '../script/autostart.ts';
+import type { AutostartFacts } from '../../domain/observation/observation.ts';
+import { MOST_AUTOSTART } from '../probe/autostart.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { Parts } from './part.ts';
 import { parseCsv, parseSqlBoxes, parseSqlJson, type Table } from './tables.ts';

@@ -2,8 +2,8 @@
  * What the script read out of lxd binaries. Owns putting the names together again: the bytes come in the file's order, each
  * once, with the places they came from. A name that does not look like one makes the whole list unknown.
  */
-import type { BinaryFacts, FailedPart } from '../../domain/facts/observation.ts';
-import type { ReleaseTable } from '../../domain/facts/release.ts';
+import type { BinaryFacts, FailedPart } from '../../domain/observation/observation.ts';
+import type { ReleaseTable } from '../../domain/observation/release.ts';
 import { clipText, decodeLatin1, decodeText, parseCount, splitLines } from './bytes.ts';
 import { failedPart, textOf, type Part, type Parts } from './part.ts';
 

@@ -2,8 +2,8 @@
  * `snap info lxd`: the channels with what each has, as canonical/snapd prints them (cmd/snapd/cli/cmd_info.go). A channel that follows a
  * safer one has an arrow in place of a version, and says nothing of its own.
  */
-import type { ChannelHead } from '../../domain/facts/staging.ts';
-import { ok } from '../../domain/base/result.ts';
+import type { ChannelHead } from '../../domain/observation/staging.ts';
+import { ok } from '../../domain/common/result.ts';
 import { splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
 import { isRevision, isVersion } from './snap.ts';

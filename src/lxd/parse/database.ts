@@ -2,12 +2,12 @@
  * The databases of one member: from its daemon as JSON (curl) or as a drawn box (`lxd sql`), else from the copy of what lies on
  * disk. Says where each table came from and what was not to be had.
  */
-import type { ClusterSettings, FailedPart, NodesTable, RaftNode } from '../../domain/facts/observation.ts';
+import type { ClusterSettings, FailedPart, NodesTable, RaftNode } from '../../domain/observation/observation.ts';
 import { decodeText, parseCount } from './bytes.ts';
 import { configOf, nodesOf, raftOf, settingsOf, versionOf } from './nodes.ts';
 import { failedPart, textOf, type Parts } from './part.ts';
 import { parseCsv, parseSqlBoxes, parseSqlJson, type Table } from './tables.ts';
-import { UNREAD } from '../../words/unread.ts';
+import { UNREAD } from '../../messages/unread.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;

@@ -1,11 +1,11 @@
 /** What lies on the member's disk: left-over files, the state file, sizes. */
-import type { DiskFacts, Leftovers } from '../../domain/facts/observation.ts';
-import { err, ok } from '../../domain/base/result.ts';
+import type { DiskFacts, Leftovers } from '../../domain/observation/observation.ts';
+import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
-import { parseMarker, type MarkerLine } from './marker.ts';
+import { parseMarker, type MarkerLine } from './lease.ts';
 import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { UNREAD } from '../../words/unread.ts';
+import { UNREAD } from '../../messages/unread.ts';
 
 export interface FileFacts {
   readonly stateFile: string | null;

@@ -2,10 +2,10 @@
  * The framing of a probe's answer. Owns the split into parts by announced length; knows nothing of their content. What stands
  * before the first line (a greeting of the login shell) is skipped, what lacks its last line is truncated.
  */
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { clipText, decodeLatin1, decodeText, parseCount } from './bytes.ts';
 import type { Part, Parts } from './part.ts';
-import { UNREAD } from '../../words/unread.ts';
+import { UNREAD } from '../../messages/unread.ts';
 
 export interface Frame {
   /** The member's clock at the start, ms. Null when its `date` gave no number. */

@@ -2,9 +2,9 @@
  * Lines of lxd.log and of the journal that mean something. Owns taking a line apart into its own time and its text, and matching;
  * what each pattern means is data. Keeps the newest lines of each pattern: a crash loop writes the same three thousands of times.
  */
-import type { LogFact } from '../../domain/facts/observation.ts';
+import type { LogFact } from '../../domain/observation/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
-import { saidIn, tellsOfTrouble } from './said.ts';
+import { saidIn, tellsOfTrouble } from './raw-output.ts';
 import { parseTime } from './times.ts';
 
 export interface PatternValue {

@@ -2,8 +2,8 @@
  * A probe's answer as the facts of one member. Owns which part fills which fact, and what to make of two parts that speak of the
  * same thing; every form is parsed elsewhere. Never throws: what could not be read is null, with a failed part that says why.
  */
-import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/facts/observation.ts';
-import type { ReleaseTable } from '../../domain/facts/release.ts';
+import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation/observation.ts';
+import type { ReleaseTable } from '../../domain/observation/release.ts';
 import { parseApi, parseClusterList, parseReady } from './api.ts';
 import { parseBinaries, parseMachine, type BinariesFacts, type MeasuredBinary } from './binary.ts';
 import { parseAutostart } from './autostart.ts';
@@ -11,7 +11,7 @@ import { decodeText } from './bytes.ts';
 import { parseDatabases } from './database.ts';
 import { parseDisk, parseFiles, parseStopScript, type FileFacts } from './files.ts';
 import type { Frame } from './frame.ts';
-import { markerOf } from './marker.ts';
+import { markerOf } from './lease.ts';
 import { mergeLogs, parseLog, type PatternValue } from './log.ts';
 import type { Parsed, Parts } from './part.ts';
 import { parseProcesses, type ProcessTable } from './processes.ts';

@@ -2,7 +2,7 @@
  * LXD's own tables as facts: `nodes`, `schema`, `config`, `raft_nodes`, live or from disk. A table is taken whole or not at all:
  * a row left out could be the one that matters.
  */
-import type { ClusterSettings, NodeRow, RaftNode, RowState } from '../../domain/facts/observation.ts';
+import type { ClusterSettings, NodeRow, RaftNode, RowState } from '../../domain/observation/observation.ts';
 import { clipText, parseCount } from './bytes.ts';
 import type { Cell, Table } from './tables.ts';
 import { parseTime } from './times.ts';

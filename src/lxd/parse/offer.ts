@@ -4,8 +4,8 @@
  * "All snaps up to date." with exit code 0. Anybody on the member may ask (daemon/api_find.go: `openAccess`). Held snaps are listed
  * too: holds are filtered where a refresh is made (overlord/snapstate/target.go, `filterHeldSnaps`), not in `RefreshCandidates`.
  */
-import type { Offer } from '../../domain/facts/offer.ts';
-import { ok } from '../../domain/base/result.ts';
+import type { Offer } from '../../domain/observation/offer.ts';
+import { ok } from '../../domain/common/result.ts';
 import { splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
 import { isRevision, isVersion } from './snap.ts';

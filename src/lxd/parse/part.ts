@@ -1,6 +1,6 @@
 /** One part of a probe's answer, and why it gives no fact. */
-import type { FailedPart } from '../../domain/facts/observation.ts';
-import { err, ok, type Result } from '../../domain/base/result.ts';
+import type { FailedPart } from '../../domain/observation/observation.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { clipText, decodeText } from './bytes.ts';
 
 export interface Part {

@@ -2,9 +2,9 @@
  * The process table's matches: `PID/cmdline:ARGUMENT` and `PID/environ:NAME=VALUE`, each ended by NUL; and of those processes the
  * kernel's `stat`, whose start times tell which LXCFS a container has: the newest that there was when it started.
  */
-import type { RunningInstance } from '../../domain/facts/instance.ts';
-import type { InstanceFacts } from '../../domain/facts/observation.ts';
-import { ok } from '../../domain/base/result.ts';
+import type { RunningInstance } from '../../domain/observation/instance.ts';
+import type { InstanceFacts } from '../../domain/observation/observation.ts';
+import { ok } from '../../domain/common/result.ts';
 import { decodeLatin1, parseCount } from './bytes.ts';
 import { textOf, type Parsed, type Parts } from './part.ts';
 

@@ -1,6 +1,6 @@
 /** `snap list lxd` and `snap changes lxd`, as snapd 2.3x to 2.7x print them, and what its API adds. */
-import { UNREAD_VERSION, type SnapChange, type SnapFacts } from '../../domain/facts/observation.ts';
-import { err, ok } from '../../domain/base/result.ts';
+import { UNREAD_VERSION, type SnapChange, type SnapFacts } from '../../domain/observation/observation.ts';
+import { err, ok } from '../../domain/common/result.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
 import { parseChangesAnswer, parseSnapAnswer } from './snapd.ts';

@@ -1,8 +1,8 @@
 /** Answers of snapd's REST API, each in its envelope: the snap, and its changes with their times and errors. */
-import type { SnapChange } from '../../domain/facts/observation.ts';
+import type { SnapChange } from '../../domain/observation/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { Parts } from './part.ts';
-import { isRecord, parseJson } from '../../domain/base/json.ts';
+import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { parseTime } from './times.ts';
 
 const MOST_CHANGES = 1000;

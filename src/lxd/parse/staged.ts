@@ -1,10 +1,10 @@
 /** What lies ready on a member for an upgrade: the lines of its `staged`, which the staging text wrote. */
 import { X509Certificate } from 'node:crypto';
-import type { StagedFacts } from '../../domain/facts/observation.ts';
-import { ok } from '../../domain/base/result.ts';
+import type { StagedFacts } from '../../domain/observation/observation.ts';
+import { ok } from '../../domain/common/result.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { compareVersions } from '../../domain/facts/release.ts';
+import { compareVersions } from '../../domain/observation/release.ts';
 
 export function parseStaged(parts: Parts): Parsed<StagedFacts> {
   const text = textOf(parts, 'staged');

@@ -2,7 +2,7 @@
  * Result tables in the three forms in which they come: LXD's `/internal/sql` JSON, the box that `lxd sql` draws, and CSV from
  * sqlite3. Owns the forms; what the columns mean is said elsewhere.
  */
-import { parseJson, isRecord } from '../../domain/base/json.ts';
+import { parseJson, isRecord } from '../../domain/common/json.ts';
 
 export type Cell = string | number | null;
 

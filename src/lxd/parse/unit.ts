@@ -2,8 +2,8 @@
  * `systemctl show` of the daemon's unit and of its socket, in two samples. A service of a snap with sockets has no install section and
  * reads `static`, on or off: `snap stop --disable` disables the socket.
  */
-import type { UnitFacts } from '../../domain/facts/observation.ts';
-import { ok } from '../../domain/base/result.ts';
+import type { UnitFacts } from '../../domain/observation/observation.ts';
+import { ok } from '../../domain/common/result.ts';
 import { clipText, parseCount, splitLines } from './bytes.ts';
 import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
 

@@ -2,7 +2,7 @@
  * The patterns of states, as strokes of their own inside each bar. Pure. A `<pattern>` would be shorter, but a browser that prints turns
  * it into pixels, and a page of some hundred kilobytes becomes a file of many megabytes.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { round } from './frame.ts';
 

@@ -2,11 +2,11 @@
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { Lane, Segment } from '../../domain/timeline/lanes.ts';
-import { STATE_LABELS } from '../../words/report/phrases.ts';
+import { STATE_LABELS } from '../../messages/report/phrases.ts';
 import { round, pixelsOf, type Frame } from './frame.ts';
 import { hasPattern, hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
-import { shortTime } from '../../words/cards/values.ts';
+import { shortTime } from '../../messages/cards/values.ts';
 
 interface Box {
   readonly y: number;

@@ -2,13 +2,13 @@
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 import type { Lane } from '../../domain/timeline/lanes.ts';
-import { STATE_LABELS } from '../../words/report/phrases.ts';
+import { STATE_LABELS } from '../../messages/report/phrases.ts';
 import { RIGHT, round, WIDTH, pixelsOf } from './frame.ts';
 import { signsOf } from './marks.ts';
 import { hatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
 import { drawn } from './shapes.ts';
-import { PICTURE } from '../../words/report/page.ts';
+import { PICTURE } from '../../messages/report/page.ts';
 
 export interface Legend {
   readonly text: string;

@@ -2,14 +2,14 @@
  * Entries as marks: each one is drawn once, in the row where it belongs, with its words as a title. Shapes tell kinds apart, not
  * colour alone. Pure.
  */
-import { assertNever } from '../../domain/base/assert-never.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { groupOf, entryText } from '../../words/report/phrases.ts';
+import { groupOf, entryText } from '../../messages/report/phrases.ts';
 import { drawn, type Place, type Shape } from './shapes.ts';
-import { isoTime } from '../../words/cards/values.ts';
-import { PICTURE } from '../../words/report/page.ts';
+import { isoTime } from '../../messages/cards/values.ts';
+import { PICTURE } from '../../messages/report/page.ts';
 
 export type Row = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
 

@@ -6,7 +6,7 @@
 import { escapeXml } from '../escape-xml.ts';
 import { lanesOf, lengthOf, outagesOf, type Lane, type Outage } from '../../domain/timeline/lanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
-import { lengthWords, rangeWords, reportTitle } from '../../words/report/phrases.ts';
+import { lengthWords, rangeWords, reportTitle } from '../../messages/report/phrases.ts';
 import { ticksOf } from './axis.ts';
 import { cutTo, frameOf, picturedRange, RIGHT, round, shownRange, TOP, WIDTH, pixelsOf, type Frame } from './frame.ts';
 import { gradientDefinitions, laneBars } from './lane-bars.ts';
@@ -14,7 +14,7 @@ import { legend } from './legend.ts';
 import { bareMarks, markOf, rowOf, type Row } from './marks.ts';
 import { styleSheet, type Theme } from './palette.ts';
 import { milestoneLabels, runBars } from './runs-row.ts';
-import { PICTURE } from '../../words/report/page.ts';
+import { PICTURE } from '../../messages/report/page.ts';
 
 /** More members than this make no picture that anybody reads. */
 const MOST_LANES = 64;

@@ -2,7 +2,7 @@
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { ReportSubject } from '../../domain/timeline/subject.ts';
-import { runSummaryWords } from '../../words/report/phrases.ts';
+import { runSummaryWords } from '../../messages/report/phrases.ts';
 import { round, pixelsOf, WIDTH, type Frame } from './frame.ts';
 import { shapeOf } from './marks.ts';
 

@@ -1,5 +1,5 @@
 /** The shapes of marks, as paths around their middle. Pure; what a shape stands for is decided in `marks.ts`. */
-import { assertNever } from '../../domain/base/assert-never.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 
 export type Shape =
   | 'flag'

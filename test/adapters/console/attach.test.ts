@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { findService, type AttachedService } from '../../../src/adapters/console/attach.ts';
-import { createReception, type Host, type Reception } from '../../../src/adapters/console/reception.ts';
+import { createReception, type Host, type Reception } from '../../../src/adapters/console/server.ts';
 import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
 import { meetingPlace } from '../../../src/adapters/console/wire.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
-import type { Inbound } from '../../../src/app/door/inbound.ts';
+import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Api } from '../../../src/adapters/discord/api.ts';
 import { uniqueOf } from '../../../src/adapters/discord/body.ts';
-import { createBounded } from '../../../src/adapters/kit/bounded.ts';
+import { createBounded } from '../../../src/adapters/chat-common/bounded.ts';
 import { createDelivering } from '../../../src/adapters/discord/deliver.ts';
 import type { Payload } from '../../../src/adapters/discord/render.ts';
 import { createReplies, type Ack } from '../../../src/adapters/discord/replies.ts';

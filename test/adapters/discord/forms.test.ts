@@ -17,7 +17,7 @@ import {
   wantsForm,
 } from '../../../src/adapters/discord/forms.ts';
 import { addressOf, personOf } from '../../../src/adapters/discord/people.ts';
-import { defineCommand, option, requiredArgument } from '../../../src/app/call/registry.ts';
+import { defineCommand, option, requiredArgument } from '../../../src/app/parser/command-definition.ts';
 import type { Action } from '../../../src/chat/message.ts';
 import { anyText } from './support/any-message.ts';
 

@@ -3,7 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { NOTE_NAME, registrationJson, SLASH_NAME } from '../../../src/adapters/discord/registration.ts';
 import { differingCommands, syncCommands } from '../../../src/adapters/discord/sync.ts';
-import { argument, defineCommand, option, requiredArgument, type Command } from '../../../src/app/call/registry.ts';
+import {
+  argument,
+  defineCommand,
+  option,
+  requiredArgument,
+  type Command,
+} from '../../../src/app/parser/command-definition.ts';
 
 interface Option {
   readonly type: number;

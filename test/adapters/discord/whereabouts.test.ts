@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createWhereabouts, type Whereabouts } from '../../../src/adapters/discord/whereabouts.ts';
+import { createWhereabouts, type Whereabouts } from '../../../src/adapters/discord/channel-resolver.ts';
 import { apiError, createFakeApi } from './support/stand-ins.ts';
 
 type Attached = Parameters<Whereabouts['attach']>[0];

@@ -1,7 +1,7 @@
 /** `doctor` for Slack: what is missing, and what to click. */
 import { afterEach, expect, test } from 'vitest';
 import { SCOPES } from '../../../src/adapters/slack/registration.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { freePort, startTalk, type TalkOptions } from './support.ts';
 

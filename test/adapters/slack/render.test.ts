@@ -1,7 +1,7 @@
 /** Any message renders within Slack's limits and says what was cut; any remote text is shown and does nothing. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { fence } from '../../../src/adapters/kit/fenced.ts';
+import { fence } from '../../../src/adapters/chat-common/fenced.ts';
 import { escapeText, fenceLines, LOOK_ALIKE, unescapeInput } from '../../../src/adapters/slack/escape.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import type { Action, Block, Inline, Message } from '../../../src/chat/message.ts';

@@ -4,11 +4,11 @@ import { createSlackChat } from '../../../src/adapters/slack/index.ts';
 import type { Receive } from '../../../src/adapters/slack/connect.ts';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
-import type { Inbound } from '../../../src/app/door/inbound.ts';
-import { defineCommand, option, requiredArgument } from '../../../src/app/call/registry.ts';
-import type { ChatAdapter, Surface } from '../../../src/app/door/surface.ts';
+import type { Inbound } from '../../../src/app/inbound/inbound.ts';
+import { defineCommand, option, requiredArgument } from '../../../src/app/parser/command-definition.ts';
+import type { ChatAdapter, Surface } from '../../../src/app/inbound/chat-api.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { Log, LogFields } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer, type SlackServerOptions } from '../../support/slack/server.ts';
 

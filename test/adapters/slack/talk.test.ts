@@ -1,6 +1,6 @@
 /** The real SDK over the strict server: what people do reaches the app once, and answers reach people. */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Inbound } from '../../../src/app/door/inbound.ts';
+import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { SHORTCUT } from '../../../src/adapters/slack/registration.ts';
 import { homeMessage } from '../../../src/chat/views/home.ts';
 import { aCluster } from '../../support/cluster.ts';

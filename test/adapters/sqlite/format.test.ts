@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openDatabase, type Database } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore, type OpenStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import type { Problem } from '../../../src/domain/base/problem.ts';
+import type { Problem } from '../../../src/domain/common/problem.ts';
 import { StoreError } from '../../../src/ports/store.ts';
 import { aDraft, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';

@@ -12,11 +12,11 @@ import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from '../../../src/adapters/sqlite/migrations.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { backupsOf } from '../../../src/chat/views/backups.ts';
-import { explanationWords } from '../../../src/words/runs/run.ts';
-import { planWords, type PlanWords } from '../../../src/words/plans/index.ts';
-import { stageTitle } from '../../../src/words/plans/stages.ts';
-import { stepWords } from '../../../src/words/runs/step.ts';
-import { digest } from '../../../src/domain/base/digest.ts';
+import { explanationWords } from '../../../src/messages/runs/run.ts';
+import { planWords, type PlanWords } from '../../../src/messages/plans/index.ts';
+import { stageTitle } from '../../../src/messages/plans/stages.ts';
+import { stepWords } from '../../../src/messages/runs/step.ts';
+import { digest } from '../../../src/domain/plan/digest.ts';
 import { ADDRESS, anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 

@@ -5,7 +5,7 @@ import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
 import { osUser } from '../../../src/adapters/system/os-user.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
-import { INCIDENT_ID_PATTERN, RUN_ID_PATTERN } from '../../../src/domain/base/ids.ts';
+import { INCIDENT_ID_PATTERN, RUN_ID_PATTERN } from '../../../src/domain/common/ids.ts';
 
 describe('ids', () => {
   const ids = createIds();

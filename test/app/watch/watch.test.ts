@@ -1,16 +1,16 @@
 /** The watch over a cluster that is whatever the test says: what gets into the store, and what is said there, look after look. */
 import { expect, test } from 'vitest';
-import type { AppDeps } from '../../../src/app/call/deps.ts';
+import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createPresent } from '../../../src/app/run/present.ts';
-import { recordLook } from '../../../src/app/look/findings-memory.ts';
-import { findMemberMemory } from '../../../src/app/look/member-states.ts';
+import { recordLook } from '../../../src/app/status/findings-memory.ts';
+import { findMemberMemory } from '../../../src/app/status/member-states.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
 import type { WatchDeps } from '../../../src/app/watch/deps.ts';
 import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
 import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/settings.ts';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import { requireClusterName } from '../../../src/domain/base/ids.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';

@@ -2,9 +2,9 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { findWatchSetting } from '../../../src/app/watch/settings.ts';
 import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
-import { requireClusterName } from '../../../src/domain/base/ids.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import { requireClusterName } from '../../../src/domain/common/ids.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { observationOf, three } from '../../support/observation.ts';

@@ -1,7 +1,7 @@
 /** Lockstep as a process of its own, with the real SDKs: told over the parent's channel where its servers are; tells what it handled. */
 import { COMMANDS } from '../../../commands/index.ts';
 import { createLog } from '../../../src/adapters/system/log.ts';
-import type { ChatAdapter } from '../../../src/app/door/surface.ts';
+import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
 import type { FromLockstep, Setup, ToLockstep } from './messages.ts';
 

@@ -1,7 +1,7 @@
 /** What the benchmark and the Lockstep that it measures say to each other. Types alone. */
 import type { LogLevel } from '../../../src/adapters/system/log.ts';
-import type { HandleInbound } from '../../../src/app/door/inbound.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { HandleInbound } from '../../../src/app/inbound/inbound.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { Platform } from '../../../src/domain/policy/person.ts';
 
 export interface Setup {

@@ -3,10 +3,10 @@
  * Ten channels on each platform, so that what a command left behind can be told apart by its channel.
  */
 import { join } from 'node:path';
-import { requireClusterName, requireMemberName } from '../../../src/domain/base/ids.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
-import { openBlackHole } from '../../../src/rehearsal/host/ssh-server.ts';
-import { runRehearsal } from '../../../src/rehearsal/run.ts';
+import { requireClusterName, requireMemberName } from '../../../src/domain/common/ids.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import { openBlackHole } from '../../../src/simulator/host/ssh-server.ts';
+import { runRehearsal } from '../../../src/simulator/run.ts';
 import { clustersFor, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';

@@ -4,8 +4,8 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
+import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { anySpec } from '../../support/any-observation.ts';
 import { observationOf } from '../../support/observation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing, requirePlan, stoppedAll } from '../../support/planning.ts';

@@ -1,12 +1,12 @@
 /** A cluster in a crash loop shows something else at every moment. The verdict must be the same at all of them. */
 import { describe, expect, test } from 'vitest';
-import { patchMark } from '../../../src/domain/base/ids.ts';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
+import { patchMark } from '../../../src/domain/common/ids.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { planRecovery } from '../../../src/domain/planner/index.ts';
-import { stillHolds } from '../../../src/domain/planner/still-holds.ts';
+import { stillHolds } from '../../../src/domain/planner/revalidate.ts';
 import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLog } from '../../../src/lxd/parse/log.ts';
-import { VERBS } from '../../../src/lxd/verbs/index.ts';
+import { VERBS } from '../../../src/lxd/steps/index.ts';
 import { NOW, observationOf, three } from '../../support/observation.ts';
 import { codesOf, inputOf, plan, requirePlan, RUN } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';

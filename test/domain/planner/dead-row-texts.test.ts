@@ -1,7 +1,7 @@
 /** What keeps Lockstep from giving a member up or from undoing a run, to the word, and what is said where nothing does. */
 import { test } from 'vitest';
-import { requireRunId } from '../../../src/domain/base/ids.ts';
-import type { ClusterObservation, MemberFacts, NodeRow, Reach } from '../../../src/domain/facts/observation.ts';
+import { requireRunId } from '../../../src/domain/common/ids.ts';
+import type { ClusterObservation, MemberFacts, NodeRow, Reach } from '../../../src/domain/observation/observation.ts';
 import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { align, clusterOf, snapOf, upgraded, withDatabaseSchema, type Each } from '../../support/moving.ts';

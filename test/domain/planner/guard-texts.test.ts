@@ -6,7 +6,7 @@ import type {
   MemberFacts,
   Reach,
   SnapChange,
-} from '../../../src/domain/facts/observation.ts';
+} from '../../../src/domain/observation/observation.ts';
 import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';

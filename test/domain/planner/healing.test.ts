@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { observationOf, three } from '../../support/observation.ts';

@@ -1,6 +1,6 @@
 /** What keeps Lockstep from bringing members to one build, to the word. */
 import { test } from 'vitest';
-import type { BinaryFacts, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { BinaryFacts, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { BuildName } from '../../support/builds.ts';
 import {
   align,

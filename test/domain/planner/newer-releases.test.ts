@@ -1,8 +1,8 @@
 /** The release table is always late. A release after its end is judged by its version number and by its measured binary. */
 import { expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnose/check-move.ts';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { ltsSeriesBetween, trackOf } from '../../../src/domain/facts/release.ts';
+import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import { ltsSeriesBetween, trackOf } from '../../../src/domain/observation/release.ts';
 import { releaseTable as releases } from '../../../src/lxd/data/index.ts';
 import { BUILDS } from '../../support/builds.ts';
 import { observationOf, three } from '../../support/observation.ts';

@@ -1,7 +1,7 @@
 /** The way forward where several things are in the way, and what a run's end would be held against where nothing can be planned. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { baselineOf } from '../../../src/domain/planner/index.ts';
 import { aCluster } from '../../support/cluster.ts';

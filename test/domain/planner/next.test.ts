@@ -1,7 +1,7 @@
 /** Where a refusal leads: never to what would be refused again, and never around a guard. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import type { RefusalReason } from '../../../src/domain/plan/refusal.ts';
 import { anySpec } from '../../support/any-observation.ts';

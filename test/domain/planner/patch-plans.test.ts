@@ -1,6 +1,6 @@
 /** The plans that change rows: every step with its values, and what a person is told before approving. */
 import { expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { binaryLike, clusterOf, snapOf, type Each } from '../../support/moving.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { observationOf, three } from '../../support/observation.ts';

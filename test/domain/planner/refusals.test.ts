@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';

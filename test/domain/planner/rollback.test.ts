@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { requireRunId } from '../../../src/domain/base/ids.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import { requireRunId } from '../../../src/domain/common/ids.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';

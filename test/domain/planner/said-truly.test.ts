@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { Reach } from '../../../src/domain/facts/observation.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { Reach } from '../../../src/domain/observation/observation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../../src/chat/views/next.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { codesOf, downgradedAll, plan } from '../../support/planning.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import {
   codesOf,

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import type { ClusterObservation } from '../../../src/domain/facts/observation.ts';
-import { stillHolds } from '../../../src/domain/planner/still-holds.ts';
-import { VERBS } from '../../../src/lxd/verbs/index.ts';
-import { changedWords } from '../../../src/words/changed.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { stillHolds } from '../../../src/domain/planner/revalidate.ts';
+import { VERBS } from '../../../src/lxd/steps/index.ts';
+import { changedWords } from '../../../src/messages/changed.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { downgradedAll, plan, putBackWhileServing, requirePlan, RUN, stoppedAll } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';

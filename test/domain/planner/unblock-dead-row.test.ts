@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';

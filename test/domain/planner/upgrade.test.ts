@@ -1,6 +1,6 @@
 /** An upgrade: which steps in which order, and what stands against it before anybody approves. */
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, StagedFacts } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, StagedFacts } from '../../../src/domain/observation/observation.ts';
 import { type PlanInput, planRecovery } from '../../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
@@ -8,7 +8,7 @@ import type { MemberSpec, ObservationSpec } from '../../support/observation-spec
 import { codesOf, inputOf, plan, requirePlan, type Told } from '../../support/planning.ts';
 import { staged } from '../../support/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../../src/domain/run/downtime.ts';
-import { VERBS } from '../../../src/lxd/verbs/index.ts';
+import { VERBS } from '../../../src/lxd/steps/index.ts';
 
 type Member = Omit<MemberSpec, 'name'>;
 

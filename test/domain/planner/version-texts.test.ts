@@ -1,6 +1,6 @@
 /** What is said where versions, counts, schemas or tracks keep Lockstep from writing a row, to the word. */
 import { test } from 'vitest';
-import type { ClusterObservation, MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { Planned } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';

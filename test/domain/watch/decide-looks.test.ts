@@ -1,7 +1,7 @@
 /** When the watch looks again soon, what it remembers of a look, and when it holds its tongue: one decision at a time. */
 import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import {
   decide,
   type Decision,
@@ -9,7 +9,7 @@ import {
   type Surroundings,
   type Word,
 } from '../../../src/domain/watch/decide.ts';
-import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';
+import type { Sight, Trouble } from '../../../src/domain/watch/assessment.ts';
 import { FIRST_STATE, type WatchState } from '../../../src/domain/watch/state.ts';
 import { aFinding } from '../../support/finding.ts';
 

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { decide, REFRESH_GRACE_MS, type Surroundings, type Word } from '../../../src/domain/watch/decide.ts';
-import type { Sight, Trouble } from '../../../src/domain/watch/sight.ts';
+import type { Sight, Trouble } from '../../../src/domain/watch/assessment.ts';
 import { FIRST_STATE, isWorthKeeping, type WatchState } from '../../../src/domain/watch/state.ts';
 import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 import { aFinding } from '../../support/finding.ts';

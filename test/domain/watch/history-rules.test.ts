@@ -1,7 +1,7 @@
 /** What counts as out of step in the timeline's history, entry by entry, and where its spans begin and end. */
 import { describe, expect, test } from 'vitest';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { availabilityOf, type History, historyOf, type HistoryOptions } from '../../../src/domain/watch/history.ts';
 import { anEntry } from '../../support/entry.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { availabilityOf, historyOf } from '../../../src/domain/watch/history.ts';
 import { anEntry } from '../../support/entry.ts';

@@ -1,6 +1,6 @@
 /** Who is asked what the store offers, when, and what is remembered of it. */
 import { describe, expect, test } from 'vitest';
-import type { OfferAnswer } from '../../../src/domain/facts/offer.ts';
+import type { OfferAnswer } from '../../../src/domain/observation/offer.ts';
 import {
   dueFollowers,
   findAsked,

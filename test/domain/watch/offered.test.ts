@@ -1,6 +1,6 @@
 /** The warning before a build with another count comes: when it is one, and that it says what a person has to know. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { followersOf, type OfferMemory, remember } from '../../../src/domain/watch/offer-memory.ts';
 import { offeredIn, type Offered } from '../../../src/domain/watch/offered.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';

@@ -1,10 +1,10 @@
 /** Which kind of finding is worth an incident, a word or nothing, and what counts as a refresh on its way: every kind, once. */
 import { describe, expect, test } from 'vitest';
-import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnose/types.ts';
+import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnosis/types.ts';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
-import { isSideRemark, sightOf, type Sight } from '../../../src/domain/watch/sight.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
+import { isSideRemark, sightOf, type Sight } from '../../../src/domain/watch/assessment.ts';
 import { aFinding } from '../../support/finding.ts';
 
 type Known = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {

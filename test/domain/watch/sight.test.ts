@@ -1,7 +1,7 @@
 /** What a look means: held against diagnoses of whole clusters, not against findings made up by hand. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnose/index.ts';
-import { sightOf, type Sight } from '../../../src/domain/watch/sight.ts';
+import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import { sightOf, type Sight } from '../../../src/domain/watch/assessment.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

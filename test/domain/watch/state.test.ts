@@ -1,7 +1,7 @@
 /** What the watch remembers across a restart, and what it makes of a record that was damaged. */
 import { describe, expect, test } from 'vitest';
 import { FIRST_STATE, isWorthKeeping, type WatchState } from '../../../src/domain/watch/state.ts';
-import { isRecord } from '../../../src/domain/base/json.ts';
+import { isRecord } from '../../../src/domain/common/json.ts';
 import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 
 const FULL = (): WatchState => ({

@@ -4,7 +4,7 @@
  */
 import { loadConfig } from '../../../src/config/load.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { startDiscordServer, type DiscordServer } from '../../support/discord/server.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';

@@ -4,8 +4,8 @@
  * stand in one table (parity.ts). Owns what is compared; a test file brings the story.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Data } from '../../../src/domain/data.ts';
-import { runRehearsal } from '../../../src/rehearsal/run.ts';
+import type { Data } from '../../../src/domain/json-output.ts';
+import { runRehearsal } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { closeAll, type Cleanup } from './chat-world.ts';
 import { lostWords, plainOf, strangeWords, told, type Told } from './parity.ts';

@@ -1,9 +1,9 @@
 /** What is compared between platforms, and the one table of what may differ. */
-import { assertNever } from '../../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { visibleLine } from '../../../src/chat/visible.ts';
-import { shortTime } from '../../../src/words/cards/values.ts';
-import type { Data } from '../../../src/domain/data.ts';
+import { shortTime } from '../../../src/messages/cards/values.ts';
+import type { Data } from '../../../src/domain/json-output.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { dataOf, finalOf, type Recorded } from './recorded.ts';
 import type { Side } from './sides.ts';

@@ -1,6 +1,6 @@
 /** What went through a chat port: every message with all that it has been, in the order in which they were posted. */
-import type { ChatAdapter } from '../../../src/app/door/surface.ts';
-import type { Data } from '../../../src/domain/data.ts';
+import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
+import type { Data } from '../../../src/domain/json-output.ts';
 import type { Message } from '../../../src/chat/message.ts';
 import type { Address, ChatPort, Delivery, Rendered } from '../../../src/ports/chat.ts';
 

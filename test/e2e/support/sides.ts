@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { createConsoleChat } from '../../../src/adapters/console/chat.ts';
 import { createSession } from '../../../src/adapters/console/session.ts';
 import { PLAIN } from '../../../src/adapters/console/style.ts';
-import { createLockstep, type Lockstep } from '../../../src/main.ts';
+import { createLockstep, type Lockstep } from '../../../src/bootstrap.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog, realClock } from '../../support/ssh/system.ts';

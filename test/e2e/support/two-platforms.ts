@@ -1,7 +1,7 @@
 /** One incident across platforms: asked for on one, approved on the other, on whatever cluster the configuration leads to. */
 import { expect } from 'vitest';
 import type { Platform } from '../../../src/domain/policy/person.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
 import { clustersFor, openDiscord, openService, openSlack, type Cleanup, type Running } from './chat-world.ts';

@@ -3,7 +3,7 @@
  * from the design, over the events alone: a probe, approvals that count, and for a new lease an open window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
-import { VERBS } from '../../../src/lxd/verbs/index.ts';
+import { VERBS } from '../../../src/lxd/steps/index.ts';
 import type { Event } from './events.ts';
 
 interface Approval {

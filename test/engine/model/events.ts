@@ -2,7 +2,7 @@
  * What the model-based tests write down while Lockstep works: every change in the store and every text on a member, in order.
  * The invariants are judged over this list alone, and over nothing that the engine says of itself.
  */
-import type { MemberName, RunId } from '../../../src/domain/base/ids.ts';
+import type { MemberName, RunId } from '../../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { NewTimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 

@@ -3,13 +3,13 @@
  * every text against the run that it belongs to: only what was approved is ever executed. A command whose connection was lost can
  * take effect later, as long as its own limit lasts.
  */
-import { assertNever } from '../../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { ExecOutcome, ExecRequest, Target, Transport } from '../../../src/ports/transport.ts';
 import type { PlanStep, StepKind } from '../../../src/domain/plan/step.ts';
 import type { Store } from '../../../src/ports/store.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { FakeMarkers } from '../../support/markers.ts';
 import type { FakeCluster } from '../../support/fake-cluster.ts';
 import { LOST, orderText, requireOrder } from '../../support/order-text.ts';

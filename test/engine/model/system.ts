@@ -4,15 +4,15 @@
  */
 import { createFakeMarkers, type FakeMarkers } from '../../support/markers.ts';
 import { COMMANDS } from '../../../commands/index.ts';
-import type { AppDeps } from '../../../src/app/call/deps.ts';
-import { createInbound, type HandleInbound } from '../../../src/app/door/inbound.ts';
+import type { AppDeps } from '../../../src/app/context/deps.ts';
+import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import { actionsOf } from '../../../src/app/run/run-actions.ts';
-import type { ClusterConfig } from '../../../src/domain/facts/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
-import { createOutbox, type Outbox } from '../../../src/engine/outbox.ts';
-import { checkApprovals } from '../../../src/app/call/givers.ts';
+import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
+import { checkApprovals } from '../../../src/app/run/approvers.ts';
 import { createPresent } from '../../../src/app/run/present.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
@@ -29,7 +29,7 @@ import { createGates, createSleepers, quiet, type Gates } from './gates.ts';
 import { probeThrough, reachThrough, seenOf, type Members } from './members.ts';
 import { watchStore } from './watched-store.ts';
 import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
-import type { Markers } from '../../../src/engine/markers.ts';
+import type { Markers } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
 
 const KEY = 'a key of the test';

@@ -1,5 +1,5 @@
 /** A store that writes every change of a run down as an event, with what the same commit put on the timeline. */
-import type { RunId } from '../../../src/domain/base/ids.ts';
+import type { RunId } from '../../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import type { Store } from '../../../src/ports/store.ts';

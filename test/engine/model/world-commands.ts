@@ -1,6 +1,6 @@
 /** What happens around Lockstep, as commands of a model-based test: members, connections, another installation, the chat. */
 import { aCluster } from '../../support/cluster.ts';
-import { requireRunId } from '../../../src/domain/base/ids.ts';
+import { requireRunId } from '../../../src/domain/common/ids.ts';
 import { approve, APPROVERS, command, goOn, goOnUntil, LONGEST, readBack, resume, type Command } from './commands.ts';
 import type { Fault } from './members.ts';
 import { isSending } from './gates.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { MemberFacts } from '../../../src/domain/facts/observation.ts';
+import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { parseFrame } from '../../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../../src/lxd/parse/member.ts';

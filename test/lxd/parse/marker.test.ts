@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { markerOf, parseMarker } from '../../../src/lxd/parse/marker.ts';
+import { markerOf, parseMarker } from '../../../src/lxd/parse/lease.ts';
 
 const LINE = '1000 lockstep-marker 1 ops2-bb r999zzz 1600 900 slack:U01BOB';
 

@@ -3,7 +3,7 @@
  * captured. What is no whole answer leaves the tables of `snap` in force.
  */
 import { describe, expect, test } from 'vitest';
-import type { SnapFacts } from '../../../src/domain/facts/observation.ts';
+import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Parts } from '../../../src/lxd/parse/part.ts';
 import { parseSnapChanges, withHolds } from '../../../src/lxd/parse/snap.ts';
 

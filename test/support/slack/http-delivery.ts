@@ -3,7 +3,7 @@
  * over `v0:timestamp:body`). The time in the signature is the real one, since the SDK compares it with the real one.
  */
 import { createHmac } from 'node:crypto';
-import { assertNever } from '../../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import { asJson, findJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';

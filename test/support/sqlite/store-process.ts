@@ -15,7 +15,7 @@ import { openConnection } from '../../../src/adapters/sqlite/connection.ts';
 import { dataFiles } from '../../../src/adapters/sqlite/data-files.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { draft } from '../../../src/adapters/sqlite/runs.ts';
-import { requireClusterName, requireRunId } from '../../../src/domain/base/ids.ts';
+import { requireClusterName, requireRunId } from '../../../src/domain/common/ids.ts';
 import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../../contract/store-fixtures.ts';
 
 const [word = '', dataDir = '', lockWait = '0', user] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 /** Throw-away SSH keys for tests, in the formats that files and servers want. */
 import ssh2 from 'ssh2';
-import { assertNever } from '../../../src/domain/base/assert-never.ts';
+import { assertNever } from '../../../src/domain/common/assert-never.ts';
 
 export type TestKeyType = 'ed25519' | 'ecdsa' | 'rsa';
 

@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SshSettings } from '../../../src/domain/facts/cluster.ts';
-import { requireMemberName } from '../../../src/domain/base/ids.ts';
+import type { SshSettings } from '../../../src/domain/observation/cluster.ts';
+import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { Target } from '../../../src/ports/transport.ts';
 import { type TestKey, generateTestKey } from './keys.ts';
 

@@ -4,7 +4,7 @@ import { movedTargets, requireMove } from '../shared/move.ts';
 import { moveEffects } from '../shared/move-effects.ts';
 import { moveStages } from '../shared/move-stages.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 
 export const alignRevision: StrategyRules = {
   against,

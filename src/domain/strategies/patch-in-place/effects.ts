@@ -1,5 +1,5 @@
 /** All are down already, and nothing is stopped. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
 import { untouched, warningsOf } from '../shared/effects.ts';
 import { patchEffects } from '../shared/patch-effects.ts';

@@ -3,7 +3,7 @@
  * forward together to the build of before, without SQL, since the inverse statement would recreate the deadlock.
  */
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 import { effects } from './effects.ts';
 import { targets } from './targets.ts';
 import { stages } from './stages.ts';

@@ -1,5 +1,5 @@
 /** What of the earlier run is to be undone: a file that LXD has not taken, or the build that its patch led away from. */
-import { patchMark } from '../../base/ids.ts';
+import { patchMark } from '../../common/ids.ts';
 import type { GivenUp } from '../../plan/effects.ts';
 import { moveTo, type Move, type MoveAnswer } from '../shared/move.ts';
 import { targetWithCount } from '../shared/target-build.ts';

@@ -1,5 +1,5 @@
 /** Which builds of LXD the members have: the highest one, its revision per architecture. Pure grouping. */
-import { trackOf } from '../../facts/release.ts';
+import { trackOf } from '../../observation/release.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
 
 export interface Build {

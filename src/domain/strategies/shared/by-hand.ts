@@ -2,8 +2,8 @@
  * What a person can type where this version of Lockstep has no strategy of its own, with the numbers of this cluster. Whether it applies
  * is decided by the caller.
  */
-import { namesOf } from '../../diagnose/text.ts';
-import type { ByHand, Refresh } from '../../says/by-hand.ts';
+import { namesOf } from '../../diagnosis/text.ts';
+import type { ByHand, Refresh } from '../../message-params/by-hand.ts';
 import { groupBy, highestBuild, homeTrack, isAstray, type Build } from './builds.ts';
 import { latentRows, liveStatements, requireWriter } from './live-rows.ts';
 import { inPhase, type PlannerView, type ReachedMember } from './view.ts';

@@ -2,7 +2,7 @@
  * What the stages of strategies are made of. Steps of a stage run side by side, stages one after the other. Owns the waits that several
  * strategies share; the texts that a member runs are made elsewhere from these values.
  */
-import { requireRunId, type RunId } from '../../base/ids.ts';
+import { requireRunId, type RunId } from '../../common/ids.ts';
 import type { PatchParams, StepCall } from '../../plan/step.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
 

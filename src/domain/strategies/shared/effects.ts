@@ -1,6 +1,6 @@
-/** What a person has to know before approving, as far as several strategies say it. Values; `src/words/plans` makes the sentences. */
-import { namesOf } from '../../diagnose/text.ts';
-import type { InstancesSays, WarningSays } from '../../says/plan.ts';
+/** What a person has to know before approving, as far as several strategies say it. Values; `src/messages/plans` makes the sentences. */
+import { namesOf } from '../../diagnosis/text.ts';
+import type { InstancesSays, WarningSays } from '../../message-params/plan.ts';
 import { healingWarnings } from './healing.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
 

@@ -2,8 +2,8 @@
  * Guards about the state of the members: nothing of an earlier attempt lies about, nobody else is changing LXD, the crash loop
  * has the one cause that a patch cures, the database can get a quorum, and there is room for a backup.
  */
-import { isSkewFailure, newestFatal } from '../../diagnose/log.ts';
-import type { SnapChange } from '../../facts/observation.ts';
+import { isSkewFailure, newestFatal } from '../../diagnosis/log.ts';
+import type { SnapChange } from '../../observation/observation.ts';
 import { guardHealing } from './healing.ts';
 import { whereTrue, when, type Reason } from './reasons.ts';
 import { inPhase, type PlannerView } from './view.ts';

@@ -1,6 +1,6 @@
 /** Nothing is drafted on a cluster that another installation of Lockstep repairs: before its deadline its marker is a refusal. */
-import { foreignMarker } from '../../diagnose/held.ts';
-import type { ByHand } from '../../says/by-hand.ts';
+import { foreignMarker } from '../../diagnosis/held.ts';
+import type { ByHand } from '../../message-params/by-hand.ts';
 import { whereTrue, type Reason } from './reasons.ts';
 import type { PlannerView } from './view.ts';
 

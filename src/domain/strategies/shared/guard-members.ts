@@ -2,7 +2,7 @@
  * Guards about who the members are: all of them answered, each is the one that is meant, and configuration, `nodes` and
  * `raft_nodes` speak of the same cluster. A patch by row id on the wrong cluster is the worst that Lockstep could do.
  */
-import type { NodeRow } from '../../facts/observation.ts';
+import type { NodeRow } from '../../observation/observation.ts';
 import { guardHeld } from './guard-held.ts';
 import { whereTrue, when, type Reason } from './reasons.ts';
 import type { PlannerView, ReachedMember } from './view.ts';

@@ -2,7 +2,7 @@
  * Guards of the strategies that bring members to one build. Different binaries are what they are there for; latent rows come first,
  * a schema never goes back, and LXD goes lower only inside an LTS track.
  */
-import { presentSeries, trackOf } from '../../facts/release.ts';
+import { presentSeries, trackOf } from '../../observation/release.ts';
 import { homeTrack, isAstray } from './builds.ts';
 import { guardFindings } from './guard-findings.ts';
 import { guardHealth } from './guard-health.ts';

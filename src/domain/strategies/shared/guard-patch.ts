@@ -1,5 +1,5 @@
 /** Guards of the strategies whose members read a patch file at their next start: one binary, and a row above it. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import { guardFindings } from './guard-findings.ts';
 import { guardHealth, guardLeftovers } from './guard-health.ts';
 import { guardMembers } from './guard-members.ts';

@@ -2,9 +2,9 @@
  * Guards about what runs and what is written: one binary everywhere, its count measured, the same schema in binary, rows and
  * database, and no crossing of tracks. With mixed binaries no value is right: each restart rewrites its own row.
  */
-import type { NodeRow } from '../../facts/observation.ts';
-import { type Release, type Track, trackOf } from '../../facts/release.ts';
-import type { RefusalSays } from '../../says/refusals/index.ts';
+import type { NodeRow } from '../../observation/observation.ts';
+import { type Release, type Track, trackOf } from '../../observation/release.ts';
+import type { RefusalSays } from '../../message-params/refusals/index.ts';
 import { groupBy } from './builds.ts';
 import { rollForwardByHand } from './by-hand.ts';
 import { latentRows } from './live-rows.ts';

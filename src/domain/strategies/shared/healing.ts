@@ -3,7 +3,7 @@
  * started a second time elsewhere. Where somebody serves it is set to 0 through the API first, since LXD decides by the copy that
  * each daemon holds in memory; else by the guarded file. Once the end is verified it is put back to what it was.
  */
-import type { WarningSays } from '../../says/plan.ts';
+import type { WarningSays } from '../../message-params/plan.ts';
 import type { Reason } from './reasons.ts';
 import type { StageDraft } from './drafts.ts';
 import { inPhase, type PlannerView, type ReachedMember } from './view.ts';

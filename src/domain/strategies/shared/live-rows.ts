@@ -3,7 +3,7 @@
  * row gets what its daemon runs, a crash-looping or stopped one's what is installed. The row of a waiting member is its own
  * affair: it writes it again within a minute.
  */
-import type { NodeRow } from '../../facts/observation.ts';
+import type { NodeRow } from '../../observation/observation.ts';
 import type { PatchParams } from '../../plan/step.ts';
 import { groupBy } from './builds.ts';
 import { ascending } from './patch.ts';

@@ -1,9 +1,9 @@
 /** What a person has to know before members are brought to one build. */
-import { failedRefresh } from '../../diagnose/changes.ts';
-import { namesOf } from '../../diagnose/text.ts';
+import { failedRefresh } from '../../diagnosis/changes.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import { releaseOf } from '../../facts/release.ts';
-import type { Build, LastingSays, OutageSays, RollbackSays, WarningSays } from '../../says/plan.ts';
+import { releaseOf } from '../../observation/release.ts';
+import type { Build, LastingSays, OutageSays, RollbackSays, WarningSays } from '../../message-params/plan.ts';
 import { homeTrack, isAstray } from './builds.ts';
 import { untouched, warningsOf } from './effects.ts';
 import { heldByChange, type Move } from './move.ts';

@@ -1,5 +1,5 @@
 /** Bringing members to one build: all of them side by side, then what the rows need. */
-import type { RunId } from '../../base/ids.ts';
+import type { RunId } from '../../common/ids.ts';
 import {
   awaitConsumed,
   backUp,

@@ -2,9 +2,9 @@
  * Bringing members to one build: who is refreshed to which revision, and what the rows need afterwards. A refreshed daemon writes its
  * own row when it starts; before the upstream fix it can do so only when no other row is above it (lxd-facts §0, 10; §1).
  */
-import type { NodeRow } from '../../facts/observation.ts';
+import type { NodeRow } from '../../observation/observation.ts';
 import type { PatchParams } from '../../plan/step.ts';
-import type { TargetSays } from '../../says/refusals/index.ts';
+import type { TargetSays } from '../../message-params/refusals/index.ts';
 import { atSchema, type PlannedTargets } from './targets.ts';
 import { ascending } from './patch.ts';
 import { highestTarget, requestedTarget, type TargetBuild } from './target-build.ts';

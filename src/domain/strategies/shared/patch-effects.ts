@@ -1,7 +1,7 @@
 /** What a person has to know of a patch file: which rows it changes, and the way back. */
 import type { PlanEffects } from '../../plan/effects.ts';
-import { releaseOf } from '../../facts/release.ts';
-import type { LastingSays, RollbackSays } from '../../says/plan.ts';
+import { releaseOf } from '../../observation/release.ts';
+import type { LastingSays, RollbackSays } from '../../message-params/plan.ts';
 import { isDevmode } from './by-hand.ts';
 import type { PlannerView } from './view.ts';
 

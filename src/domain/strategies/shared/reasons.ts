@@ -1,7 +1,7 @@
 /** Small makers of refusal reasons, so that every guard reads as one line per condition. */
-import type { MemberName } from '../../base/ids.ts';
+import type { MemberName } from '../../common/ids.ts';
 import type { RefusalCode } from '../../plan/refusal.ts';
-import type { RefusalSays } from '../../says/refusals/index.ts';
+import type { RefusalSays } from '../../message-params/refusals/index.ts';
 
 export interface Reason {
   readonly code: RefusalCode;

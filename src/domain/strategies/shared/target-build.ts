@@ -2,9 +2,9 @@
  * The build that all members are to have: the highest one that a member has, or the one that was asked for by version or revision.
  * Its count is measured on a member and its revision known per architecture; anything else is a reason, never a guess.
  */
-import { agreedFix } from '../../diagnose/fix.ts';
-import { presentSeries, releaseOf, type Release, trackOf } from '../../facts/release.ts';
-import type { TargetSays } from '../../says/refusals/index.ts';
+import { agreedFix } from '../../diagnosis/fix.ts';
+import { presentSeries, releaseOf, type Release, trackOf } from '../../observation/release.ts';
+import type { TargetSays } from '../../message-params/refusals/index.ts';
 import { homeTrack, isAstray } from './builds.ts';
 import type { PlannerView, ReachedMember } from './view.ts';
 

@@ -2,14 +2,14 @@
  * What the planner looks at: per configured member its facts and its assessment side by side, and what follows from all of them
  * together (the one binary, the rows above it, who is in which phase). Owns the joining; judges nothing.
  */
-import type { ClusterConfig } from '../../facts/cluster.ts';
-import type { ChosenRows, DaemonPhase, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnose/types.ts';
-import type { RunId } from '../../base/ids.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../facts/observation.ts';
+import type { ClusterConfig } from '../../observation/cluster.ts';
+import type { ChosenRows, DaemonPhase, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnosis/types.ts';
+import type { RunId } from '../../common/ids.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../observation/observation.ts';
 import type { Undo } from '../../plan/effects.ts';
 import type { StepKind, PlanStage } from '../../plan/step.ts';
-import type { ReleaseTable } from '../../facts/release.ts';
-import { explainLostLeader } from '../../diagnose/lost-leader.ts';
+import type { ReleaseTable } from '../../observation/release.ts';
+import { explainLostLeader } from '../../diagnosis/lost-leader.ts';
 
 export interface StrategyInput {
   readonly observation: ClusterObservation;

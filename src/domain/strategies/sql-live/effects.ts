@@ -1,7 +1,7 @@
 /** What a person has to know of `sql-live` before approving. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import type { OutageSays, WarningSays } from '../../says/plan.ts';
+import type { OutageSays, WarningSays } from '../../message-params/plan.ts';
 import { untouched, warningsOf } from '../shared/effects.ts';
 import { livingAfterSql, requireWriter, wrongRows } from '../shared/live-rows.ts';
 import { inPhase, type PlannerView } from '../shared/view.ts';

@@ -1,7 +1,7 @@
 /** Correcting rows in the live database, where somebody serves. */
 import { sqlByHand } from '../shared/by-hand.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 import { effects } from './effects.ts';
 import { targets } from './targets.ts';
 import { stages } from './stages.ts';

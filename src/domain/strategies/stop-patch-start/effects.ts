@@ -1,11 +1,11 @@
 /** Whoever serves is without an API for a while, and with `--instances stop` without instances. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import type { InstancesSays } from '../../says/plan.ts';
+import type { InstancesSays } from '../../message-params/plan.ts';
 import { runningOn, warningsOf } from '../shared/effects.ts';
 import { patchEffects } from '../shared/patch-effects.ts';
 import { inPhase, type PlannerView } from '../shared/view.ts';
-import { instancesThatStop } from './against.ts';
+import { instancesThatStop } from './preconditions.ts';
 
 export function effects(view: PlannerView): PlanEffects {
   return {

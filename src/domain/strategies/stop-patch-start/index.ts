@@ -2,7 +2,7 @@
 import { equalTargets } from '../shared/targets.ts';
 import { inPhase } from '../shared/view.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 import { effects } from './effects.ts';
 import { stages } from './stages.ts';
 

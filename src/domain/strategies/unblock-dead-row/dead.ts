@@ -2,7 +2,7 @@
  * The one member that is gone, and the cluster as if only the living counted. Which member is given up is never guessed: it is the one
  * configured member that can't be reached, and with two there is none.
  */
-import type { NodeRow } from '../../facts/observation.ts';
+import type { NodeRow } from '../../observation/observation.ts';
 import { commonBinary, type PlannerView } from '../shared/view.ts';
 
 interface Dead {

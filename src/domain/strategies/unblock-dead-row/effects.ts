@@ -1,5 +1,5 @@
 /** What a person has to know before a dead member's row is changed: above all what has to become of that member afterwards. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { GivenUp, PlanEffects } from '../../plan/effects.ts';
 import { runningOn, warningsOf } from '../shared/effects.ts';
 import { healingOf } from '../shared/healing.ts';

@@ -1,7 +1,7 @@
 /** Break-glass: nobody serves because the row of one member that is gone differs from all others, and that row is changed. */
 import { equalTargets } from '../shared/targets.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 import { deadRowView } from './dead.ts';
 import { effects, givenUpIn } from './effects.ts';
 import { stages } from './stages.ts';

@@ -1,7 +1,7 @@
 /** What a person has to know before an upgrade. */
-import { namesOf } from '../../diagnose/text.ts';
+import { namesOf } from '../../diagnosis/text.ts';
 import type { PlanEffects, UpgradeFacts } from '../../plan/effects.ts';
-import type { Downtime, LastingSays, WarningSays } from '../../says/plan.ts';
+import type { Downtime, LastingSays, WarningSays } from '../../message-params/plan.ts';
 import { warningsOf, runningOn } from '../shared/effects.ts';
 import { heldByChange, type Move } from '../shared/move.ts';
 import type { PlannerView } from '../shared/view.ts';

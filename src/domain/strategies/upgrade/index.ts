@@ -1,7 +1,7 @@
 /** The whole cluster to the LXD that lies ready on its members, as one act. */
 import { movedTargets } from '../shared/move.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './against.ts';
+import { against } from './preconditions.ts';
 import { effects, upgradeFacts } from './effects.ts';
 import { stages } from './stages.ts';
 import { requireStagedMove } from './target.ts';

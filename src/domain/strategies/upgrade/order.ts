@@ -4,7 +4,7 @@
  */
 import type { Move } from '../shared/move.ts';
 import { approvedMembers, type PlannerView, type ReachedMember } from '../shared/view.ts';
-import type { RaftNode } from '../../facts/observation.ts';
+import type { RaftNode } from '../../observation/observation.ts';
 
 /** Members that are installed at the same time. */
 export type Batch = readonly ReachedMember[];

@@ -1,7 +1,7 @@
 /** What the staged snap needs of the hosts, and what it drops, compared with what the cluster has and uses. */
-import { namesOf } from '../../diagnose/text.ts';
-import { compareVersions } from '../../facts/release.ts';
-import type { LastingSays, WarningSays } from '../../says/plan.ts';
+import { namesOf } from '../../diagnosis/text.ts';
+import { compareVersions } from '../../observation/release.ts';
+import type { LastingSays, WarningSays } from '../../message-params/plan.ts';
 import { groupBy } from '../shared/builds.ts';
 import { healingOf } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';

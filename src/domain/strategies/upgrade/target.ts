@@ -1,5 +1,5 @@
 /** The build that lies ready on the members: one file for each architecture, measured there. */
-import type { MemberName } from '../../base/ids.ts';
+import type { MemberName } from '../../common/ids.ts';
 import { moveTo, type Move } from '../shared/move.ts';
 import { asTarget, type Found } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';

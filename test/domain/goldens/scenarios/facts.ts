@@ -1,5 +1,5 @@
 /** Facts that several scenarios change a healthy member by. */
-import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/facts/observation.ts';
+import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/observation/observation.ts';
 import { logLine, NOW, observationOf, three } from '../../../support/observation.ts';
 import type { DaemonState, ObservationSpec } from '../../../support/observation-spec.ts';
 import type { Scenario } from '../../../support/golden.ts';

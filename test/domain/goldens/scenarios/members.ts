@@ -1,7 +1,7 @@
 /** Members that are out of reach, down, or not what the configuration says. */
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../../support/observation.ts';
-import type { Reach } from '../../../../src/domain/facts/observation.ts';
+import type { Reach } from '../../../../src/domain/observation/observation.ts';
 import { fatal, instances, of, onM2, SILENT } from './facts.ts';
 import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
 

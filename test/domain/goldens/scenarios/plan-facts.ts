@@ -1,6 +1,6 @@
 /** What is asked for in scenarios of plans, and what members show there. */
-import { requireMemberName, requireRunId } from '../../../../src/domain/base/ids.ts';
-import type { MemberFacts } from '../../../../src/domain/facts/observation.ts';
+import { requireMemberName, requireRunId } from '../../../../src/domain/common/ids.ts';
+import type { MemberFacts } from '../../../../src/domain/observation/observation.ts';
 import { snapOf } from './facts.ts';
 import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
 

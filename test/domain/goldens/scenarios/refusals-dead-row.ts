@@ -1,5 +1,5 @@
 /** Situations in which a member may not be given up. */
-import type { ClusterObservation, MemberFacts, Reach } from '../../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts, Reach } from '../../../../src/domain/observation/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../../support/observation.ts';
 import { deadRow, downgradedAll } from '../../../support/planning.ts';

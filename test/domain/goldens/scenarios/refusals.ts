@@ -1,5 +1,5 @@
 /** Situations in which a strategy that was named has to be refused. */
-import type { ClusterObservation, MemberFacts } from '../../../../src/domain/facts/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../../../src/domain/observation/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, observationOf, THEIR_MARKER, three, UNREACHABLE } from '../../../support/observation.ts';
 import { downgradedAll, downgradedOne, putBackWhileServing, stoppedAll } from '../../../support/planning.ts';

@@ -1,9 +1,0 @@
-/** Waiting for a run: until it ends or pauses here, or until the person no longer waits. */
-import type { RunId } from '../../domain/base/ids.ts';
-import type { Call } from './call.ts';
-import { orStopped } from '../../ports/abortable.ts';
-
-export async function waitForRun(call: Call, run: RunId): Promise<void> {
-  if (call.detached.aborted) return;
-  await orStopped(call.deps.runs.settled(run), call.detached);
-}

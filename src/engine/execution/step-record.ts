@@ -1,0 +1,76 @@
+/** The two commits of a step: its intent before it is sent, and its outcome afterwards. */
+import type { Run } from '../../domain/run/run.ts';
+import type { StepSays } from '../../domain/message-params/step.ts';
+import { sightingOf } from '../../domain/run/state-observation.ts';
+import { VERBS } from '../../lxd/steps/index.ts';
+import type { Sent } from '../send.ts';
+import type { RunContext } from '../run-context.ts';
+import { hasLease } from '../lease/run-lease.ts';
+import type { Step } from '../../domain/run/steps.ts';
+
+/** Null when an abort was asked for, or the run has no lease: then nothing begins. */
+export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {
+  const { deps, journal } = context;
+  await deps.failpoints.hit('before-intent', step);
+  if (!hasLease(context)) return null;
+  const at = deps.clock.nowMs();
+  const entries = [
+    journal.entry('step-started', { code: 'step-sent', id: step.id, member: step.member }, { member: step.member }),
+  ];
+  const intended = await deps.store.recordIntent({ run: context.id, step: step.id, member: step.member, at, entries });
+  if (!intended.ok) return null;
+  deps.onChange();
+  await deps.failpoints.hit('after-intent', step);
+  return intended.value;
+}
+
+export async function recordSent(context: RunContext, run: Run, step: Step, sent: Sent): Promise<Run> {
+  const state = sent.kind === 'not-sent' ? 'failed' : sent.kind;
+  const settled = await recordOutcome(context, run, step, {
+    state,
+    note: sent.note,
+    exitCode: sent.exitCode,
+    output: sent.output,
+  });
+  await context.deps.failpoints.hit('after-outcome', step);
+  return settled;
+}
+
+interface Came {
+  readonly state: 'done' | 'failed' | 'unknown';
+  readonly note: StepSays;
+  readonly exitCode?: number | null;
+  readonly output?: string | null;
+}
+
+export async function recordOutcome(
+  context: RunContext,
+  run: Run,
+  step: Step,
+  { state, note, exitCode = null, output = null }: Came,
+): Promise<Run> {
+  const { deps, journal } = context;
+  const at = deps.clock.nowMs();
+  const entry = journal.entry(
+    `step-${state}`,
+    { code: 'step-settled', id: step.id, member: step.member, note },
+    {
+      member: step.member,
+      evidence: state === 'done' ? null : output,
+      sighting: state === 'done' ? sightingOf(VERBS, run, step, at) : null,
+    },
+  );
+  const recorded = await deps.store.recordOutcome({
+    run: context.id,
+    step: step.id,
+    member: step.member,
+    state,
+    at,
+    exitCode,
+    note,
+    output,
+    entries: [entry],
+  });
+  await journal.publish();
+  return recorded;
+}

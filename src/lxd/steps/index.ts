@@ -1,0 +1,55 @@
+/** Every verb, in the order in which a run may come to it. */
+import type { StepKind } from '../../domain/plan/step.ts';
+import type { CallOf } from '../../domain/plan/step-type.ts';
+import type { Verb } from './step-definition.ts';
+import { askSnapd } from './ask-snapd.ts';
+import { awaitPatchConsumed } from './await-patch-consumed.ts';
+import { awaitReady } from './await-ready.ts';
+import { backUp } from './back-up.ts';
+import { checkRefreshed } from './check-refreshed.ts';
+import { checkResources } from './check-resources.ts';
+import { checkStaged } from './check-staged.ts';
+import { checkUpgraded } from './check-upgraded.ts';
+import { endChange } from './end-change.ts';
+import { healingBack } from './healing-back.ts';
+import { healingOff } from './healing-off.ts';
+import { holdRefreshes } from './hold-refreshes.ts';
+import { installStaged } from './install-staged.ts';
+import { prepareUpgrade } from './prepare-upgrade.ts';
+import { refresh } from './refresh.ts';
+import { releaseHold } from './release-hold.ts';
+import { removePatch } from './remove-patch.ts';
+import { runSql } from './run-sql.ts';
+import { start } from './start.ts';
+import { stopNotReady } from './stop-not-ready.ts';
+import { stopPlain } from './stop-plain.ts';
+import { stopServing } from './stop-serving.ts';
+import { tidyUpgrade } from './tidy-upgrade.ts';
+import { writePatch } from './write-patch.ts';
+
+export const VERBS: { readonly [K in StepKind]: Verb<CallOf<K>> } = {
+  'healing-off': healingOff,
+  'end-change': endChange,
+  'ask-snapd': askSnapd,
+  'hold-refreshes': holdRefreshes,
+  refresh,
+  'check-staged': checkStaged,
+  'prepare-upgrade': prepareUpgrade,
+  'install-staged': installStaged,
+  'check-upgraded': checkUpgraded,
+  'check-refreshed': checkRefreshed,
+  'stop-serving': stopServing,
+  'stop-not-ready': stopNotReady,
+  'stop-plain': stopPlain,
+  'back-up': backUp,
+  'run-sql': runSql,
+  'write-patch': writePatch,
+  start,
+  'await-patch-consumed': awaitPatchConsumed,
+  'await-ready': awaitReady,
+  'check-resources': checkResources,
+  'remove-patch': removePatch,
+  'release-hold': releaseHold,
+  'healing-back': healingBack,
+  'tidy-upgrade': tidyUpgrade,
+};

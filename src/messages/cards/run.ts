@@ -1,0 +1,180 @@
+/** A run on its card, in full and in a list. */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { momentWords, describeDuration } from '../spans.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { measuredDowntime } from '../../domain/run/downtime.ts';
+import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
+import type { RunSays } from '../../domain/message-params/run.ts';
+import { stageTitle } from '../plans/stages.ts';
+import { lowered, listAll } from '../grammar.ts';
+import { waitsWords } from './plan.ts';
+import { runNoun, describeDowntime, shortVersion } from './values.ts';
+import { stageAt, LEAST_FIRST, leastOf } from '../../domain/run/progress.ts';
+
+/** What is so, before any id. */
+export function headOf(run: Run): string {
+  const act = runNoun(run);
+  switch (run.state) {
+    case 'drafted':
+    case 'awaiting-approval':
+      return waitsWords(run.plan, run.approvals.length > 0);
+    case 'approved':
+      return `${act} approved, ${startWords(run)}`;
+    case 'running':
+      return `${act === 'upgrade' ? 'upgrading' : 'recovering'}, ${stageWords(run)}`;
+    case 'paused':
+      return `${act} paused at ${stageWords(run)}`;
+    case 'succeeded':
+      return doneWords(run.plan);
+    case 'accepted':
+      return `${act} ended on a person’s word, not verified`;
+    case 'failed':
+      return `${act} failed, nothing was changed`;
+    case 'rolled-back':
+      return `the ${act} was undone`;
+    case 'aborted':
+      return `${act} stopped by a person`;
+    case 'rejected':
+      return `${act} rejected`;
+    case 'expired':
+      return `nobody approved the ${act} in time`;
+    case 'superseded':
+      return `the ${act} gave way to a newer plan`;
+    case 'stale':
+      return `${run.startedAt === null ? 'not started' : 'not continued'}, ${staleWords(run)}`;
+    default:
+      return assertNever(run.state);
+  }
+}
+
+const STALE_REASONS: Readonly<Partial<Record<RunSays['code'], string>>> = {
+  'start-missed': 'Lockstep was off at that time',
+  'approvals-lapsed': 'its approval no longer counts',
+  'approval-expired': 'its approval expired',
+  'outside-window': 'the change window does not allow it',
+  'other-version': 'Lockstep was updated after the approval',
+  'digest-differs': 'the stored plan is not the approved one',
+  'not-configured': 'the cluster is no longer configured',
+  'worker-lost': 'Lockstep had an error',
+  restored: 'Lockstep was restored from a backup',
+  'earlier-copy': 'Lockstep’s data may be an earlier copy',
+  'unknown-traces': 'Lockstep’s data is an earlier copy',
+  'held-by': 'another Lockstep is working on the cluster',
+  'no-marker': 'its lease could not be acquired',
+  'not-marked': 'its lease could not be acquired',
+  silent: 'a member did not answer',
+  'lease-expired': 'its lease expired',
+  'lease-lost': 'its lease was lost',
+  'marker-gone': 'its lease was lost',
+};
+
+function staleWords({ explanation }: Run): string {
+  const code = explanation?.[0]?.code;
+  return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
+}
+
+function doneWords({ upgrade, givenUp }: Plan): string {
+  if (upgrade !== undefined) return `every member has LXD ${shortVersion(upgrade.version)}`;
+  return givenUp === undefined ? 'in step again' : `in step again, without ${givenUp.member}`;
+}
+
+function startWords({ plan }: Run): string {
+  return plan.startsAt === undefined ? 'about to start' : `starts ${momentWords(plan.startsAt)}`;
+}
+
+/** `step 3 of 5: wait until LXD has taken the patch`; the verification is what comes after the last. */
+function stageWords(run: Run): string {
+  const { stages } = run.plan;
+  const at = stageAt(run);
+  const stage = stages[at];
+  if (stage === undefined) return 'the last step: make sure that all is well';
+  return `step ${at + 1} of ${stages.length}: ${lowered(stageTitle(run.plan, stage))}`;
+}
+
+/** What people noticed of an upgrade. */
+export function gapWords(run: Run): string | null {
+  const ms = isEnded(run.state) ? measuredDowntime(run) : null;
+  return ms === null ? null : `API downtime: ${describeDowntime(ms)}.`;
+}
+
+/** `m1, m2`; where members differ, or something needs a look, `m1 failed, m2 and m3 done`. */
+export function whereOf(steps: readonly StepRecord[]): string {
+  const members = [...new Set(steps.map(({ member }) => member))];
+  const stateOf = (member: MemberName): StepState => leastOf(steps.filter((step) => step.member === member));
+  const groups = LEAST_FIRST.map((state) => ({ state, names: members.filter((member) => stateOf(member) === state) }));
+  const [only, ...others] = groups.filter(({ names }) => names.length > 0);
+  if (only === undefined) return '';
+  const isPlain = others.length === 0 && (only.state === 'done' || only.state === 'pending');
+  if (isPlain) return members.join(', ');
+  return [only, ...others].map(({ state, names }) => `${names.join(', ')} ${WHERE_WORDS[state]}`).join('; ');
+}
+
+const WHERE_WORDS: Readonly<Record<StepState, string>> = {
+  unknown: 'unknown',
+  failed: 'failed',
+  started: 'running',
+  pending: 'waiting',
+  done: 'done',
+};
+
+/** `Approved by Ben and Cleo`, `Rejected by Ben: not now`; nothing where nobody decided. */
+export function decidedBy({ approvals }: Run, before: string): string {
+  const rejected = approvals.find(({ decision }) => decision === 'reject');
+  if (rejected !== undefined) {
+    return `${before}Rejected by ${rejected.describedAs}${rejected.reason === null ? '' : `: ${rejected.reason}`}`;
+  }
+  if (approvals.length === 0) return '';
+  const reasons = approvals.flatMap(({ reason }) => (reason === null ? [] : [reason]));
+  return `${before}Approved by ${listAll(approvals.map(({ describedAs }) => describedAs))}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
+}
+
+export function tookOf(run: Run, now: number): string | null {
+  if (run.startedAt === null) return null;
+  return describeDuration((run.endedAt ?? now) - run.startedAt);
+}
+
+/** `402 → 387 on m1, m2, m3.`, once it is proved. */
+export function countsOf(run: Run): string | null {
+  if (run.state !== 'succeeded') return null;
+  const before = new Set<number>();
+  const after = new Set(run.plan.baseline.targets.map((target) => target.extensions));
+  for (const { call } of run.plan.stages.flatMap((stage) => stage.steps)) {
+    if (call.kind === 'write-patch') for (const count of call.patch.oldCounts) before.add(count);
+  }
+  if (before.size === 0 || after.size === 0) return null;
+  const members = run.plan.baseline.targets.map(({ member }) => member);
+  const where = run.plan.givenUp === undefined ? nameFew(members) : `in the row of ${run.plan.givenUp.member}`;
+  return `${[...before].join(', ')} → ${[...after].join(', ')} ${where}.`;
+}
+
+function nameFew(members: readonly string[]): string {
+  return members.length <= 6 ? `on ${listAll(members)}` : `on all ${members.length} members`;
+}
+
+export function runsTitle(count: number): string {
+  return count === 1 ? 'One run' : `${count} runs, the newest first`;
+}
+
+export const RUN_CARD = {
+  appointed: (decided: string) =>
+    `${decided}. Before it starts the members are looked at again. Nothing runs until then.`,
+  untouched: () => 'No instance was touched.',
+  footnote: (run: string, strategy: string, requester: string) => `${run} · ${strategy} · asked for by ${requester}`,
+  output: (step: string, member: string) => `${step} on ${member}: last lines of its output`,
+  askedBy: () => 'Asked for by',
+  textsTitle: (run: string) => `${run}: what each step runs, exactly`,
+  digest: (digest: string) => `Digest ${digest}. An approval covers these texts and nothing else.`,
+  noneTitle: () => 'No runs yet',
+  none: () => 'There has been no run yet.',
+  stillToDo: () => 'Still to do. ',
+  stopAsked: (person: string) => `${person} asked to stop; it stops after the step that is under way.`,
+} as const;
+
+export const BACKUP_TABLE = {
+  kind: () => 'what it is',
+  restorable: () => 'whole, of a stopped database',
+  evidence: () => 'evidence, not restorable',
+  pruned: () => 'removed by policy',
+  places: () => 'Where they lie, and their hashes',
+} as const;

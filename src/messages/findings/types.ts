@@ -1,0 +1,14 @@
+/** What the words of a finding are made of, and what they are. */
+import type { Told } from '../../domain/message-params/index.ts';
+
+export interface FindingWords {
+  /** One line, no remote text except names that were checked. */
+  readonly title: string;
+  /** What happened and what each member does on its next restart. Two to six sentences, for a tired reader. */
+  readonly cause: string;
+  /** What a person does next, without the command that follows and without a full stop. */
+  readonly act: string;
+}
+
+/** One function for each kind. */
+export type WordsOf<K extends Told['kind']> = { readonly [P in K]: (told: Told<P>) => FindingWords };

@@ -1,0 +1,176 @@
+/**
+ * Words that all formats share: times, what kind of thing an entry is, when it was really known and what became of it, how a run
+ * ended, what an incident took. Pure; escapes nothing: each format escapes in its own way.
+ */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { describeDuration } from '../spans.ts';
+import type { Incident, Moment } from '../../domain/incident/incident.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
+import type { MemberState, TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
+import { visibleLine } from '../../domain/common/visible.ts';
+import { stepWords as noteWords } from '../runs/step.ts';
+import { entryNumbersWords } from '../entries.ts';
+import type { Length } from '../../domain/timeline/lanes.ts';
+import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
+import { isoTime, shortTime } from '../cards/values.ts';
+
+export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
+  serving: 'serving',
+  waiting: 'waiting',
+  'crash-looping': 'crash-looping',
+  stopped: 'stopped',
+  patched: 'patched',
+  unreachable: 'unreachable',
+  unknown: 'unknown',
+};
+
+/** Groups of kinds that a reader picks by. */
+export const KIND_GROUPS = ['incident', 'finding', 'member', 'run', 'approval', 'step', 'note', 'other'] as const;
+export type KindGroup = (typeof KIND_GROUPS)[number];
+
+const GROUP_OF: Readonly<Record<TimelineKind, KindGroup>> = {
+  'finding-appeared': 'finding',
+  'finding-cleared': 'finding',
+  'status-read': 'other',
+  'plan-drafted': 'run',
+  'plan-refused': 'run',
+  'approval-asked': 'approval',
+  'approval-given': 'approval',
+  'approval-refused': 'approval',
+  rejected: 'approval',
+  expired: 'approval',
+  'run-started': 'run',
+  'run-stale': 'run',
+  'step-started': 'step',
+  'step-done': 'step',
+  'step-failed': 'step',
+  'step-unknown': 'step',
+  verified: 'run',
+  'verify-failed': 'run',
+  'run-paused': 'run',
+  'run-resumed': 'run',
+  'run-ended': 'run',
+  'abort-asked': 'run',
+  'lockstep-started': 'other',
+  'incident-opened': 'incident',
+  'incident-acknowledged': 'incident',
+  'incident-mitigated': 'incident',
+  'incident-resolved': 'incident',
+  'incident-reopened': 'incident',
+  'incident-lead': 'incident',
+  'incident-worsened': 'incident',
+  'member-state': 'member',
+  'not-seen': 'other',
+  'revision-changed': 'member',
+  'watch-said': 'other',
+  note: 'note',
+};
+
+/** A kind that an older or newer version wrote counts as another. */
+export function groupOf(kind: TimelineKind): KindGroup {
+  const groups: Readonly<Record<string, KindGroup>> = GROUP_OF;
+  return groups[kind] ?? 'other';
+}
+
+/** Whether all of it is of one day of UTC. */
+export function isOneDay(range: TimeRange | null): boolean {
+  return range !== null && isSameDay(range.from, range.to);
+}
+
+function isSameDay(one: number, other: number): boolean {
+  return isoTime(one).slice(0, 10) === isoTime(other).slice(0, 10);
+}
+
+export function reportTitle({ kind, name, incident, cluster }: ReportSubject): string {
+  switch (kind) {
+    case 'incident':
+      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${visibleLine(incident.title)}`}`;
+    case 'run':
+      return `Report of run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
+    case 'cluster':
+      return `Report of cluster ${name}`;
+    case 'everything':
+      return 'Report of everything on record';
+    default:
+      return assertNever(kind);
+  }
+}
+
+export function rangeWords({ entries, range }: ReportSubject): string {
+  if (range === null) return 'No entries.';
+  const count = entries.length === 1 ? 'One entry' : `${entries.length} entries`;
+  return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${describeDuration(range.to - range.from)}).`;
+}
+
+/** `not so yet at 01:15:30Z`, `recorded 5 min later`. */
+export function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
+  return [
+    ...(entry.since === undefined ? [] : [`not so yet at ${momentBefore(entry.since, entry.happenedAt)}`]),
+    ...(entry.includes === undefined ? [] : [`${entryNumbersWords(entry.includes)} led to it`]),
+    ...(lateMs === null ? [] : [`recorded ${describeDuration(lateMs)} later`]),
+    ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
+    ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
+  ];
+}
+
+function momentBefore(at: number, later: number): string {
+  return isSameDay(at, later) ? shortTime(at).slice(11) : shortTime(at);
+}
+
+/** What an entry says, as one line that can be shown. Every format shows exactly this. */
+export function entryText({ text }: Pick<TimelineEntry, 'text'>): string {
+  return visibleLine(text);
+}
+
+/** `done in 4 s, exit 0: backup of 12 MB`. */
+export function stepOutcomeWords({
+  state,
+  startedAt,
+  endedAt,
+  exitCode,
+  note,
+  attempts,
+}: Run['steps'][number]): string {
+  const took = startedAt === null || endedAt === null ? '' : ` in ${describeDuration(endedAt - startedAt)}`;
+  const exit = exitCode === null ? '' : `, exit ${exitCode}`;
+  const tries = attempts > 1 ? `, sent ${attempts} times` : '';
+  return `${state}${took}${exit}${tries}${note === null ? '' : `: ${visibleLine(noteWords(note))}`}`;
+}
+
+/** `rolled-back, 4 min, requested by …, approved by …`. */
+export function runSummaryWords(run: Run): string {
+  const { state, startedAt, endedAt, requesterDescribedAs, approvals } = run;
+  const took = startedAt === null || endedAt === null ? '' : ` after ${describeDuration(endedAt - startedAt)}`;
+  const decided = approvals.map(
+    ({ decision, describedAs, at }) =>
+      `${decision === 'approve' ? 'approved' : 'rejected'} by ${visibleLine(describedAs)} at ${shortTime(at)}`,
+  );
+  return [`${state}${took}`, `requested by ${visibleLine(requesterDescribedAs)}`, ...decided].join(', ');
+}
+
+/** Milestones of an incident: label and value. */
+export function milestonesOf(incident: Incident): readonly (readonly [label: string, value: string])[] {
+  const since = (moment: Moment | null): string =>
+    moment === null
+      ? 'not yet'
+      : `${shortTime(moment.at)} by ${visibleLine(moment.by)}, ${describeDuration(moment.at - incident.opened.at)} after it was opened`;
+  return [
+    ['Opened', `${shortTime(incident.opened.at)} by ${visibleLine(incident.opened.by)}`],
+    ['Acknowledged', since(incident.acknowledged)],
+    ['Mitigated', since(incident.mitigated)],
+    ['Resolved', since(incident.resolved)],
+    ...(incident.reopens === 0 ? [] : [['Opened again', String(incident.reopens)] as const]),
+  ];
+}
+
+/** One duration where it is known, else the two between which it lies. */
+export function lengthWords({ least, most }: Length): string {
+  const [from, to] = [describeDuration(least), describeDuration(most)];
+  if (from === to) return to;
+  if (least < 1000) return `at most ${to}`;
+  const [, count, unit] = /^(\d+) (\S+)$/.exec(from) ?? [];
+  return unit !== undefined && to.endsWith(` ${unit}`) && to.split(' ').length === 2
+    ? `${count ?? ''} to ${to}`
+    : `${from} to ${to}`;
+}

@@ -1,0 +1,72 @@
+/** Why a member did not take the snap that was to lie ready there, and what a person can do. */
+import type { MemberName } from '../domain/common/ids.ts';
+import type { Staging } from '../domain/observation/staging.ts';
+import type { RefusalReason } from '../domain/plan/refusal.ts';
+import { type Phrase, lxd, phrase } from '../domain/common/rich-text.ts';
+
+type Failed = Extract<Staging, { kind: 'refused' | 'no-answer' }>;
+
+interface Why {
+  readonly code: RefusalReason['code'];
+  readonly text: string;
+  readonly next: Phrase;
+}
+
+const AGAIN = 'then ask for the upgrade again: what is there already stays for half an hour';
+
+export function stagingWords(member: MemberName, staging: Failed): Why {
+  if (staging.kind === 'no-answer') {
+    return {
+      code: 'member-unreachable',
+      text: `${member} did not answer: ${staging.text}.`,
+      next: `Look at ${member}, ${AGAIN}.`,
+    };
+  }
+  const { reason, values } = staging;
+  switch (reason) {
+    case 'disk-low':
+      return {
+        code: 'disk-low',
+        text: `${member} has no room below /var/lib/${values['place'] ?? 'lockstep'}${missingWords(values)}.`,
+        next: `Make room on ${member}, ${AGAIN}.`,
+      };
+    case 'change-in-progress':
+      return {
+        code: 'refresh-in-progress',
+        text: `snapd on ${member} is at work on LXD (change ${values['change'] ?? '?'}).`,
+        next: `Wait for its end on ${member}, ${AGAIN}.`,
+      };
+    case 'no-revision':
+      return {
+        code: 'not-staged',
+        text: `The store does not give revision ${values['revision'] ?? '?'} to ${member}.`,
+        next: 'Name another one with --to.',
+      };
+    case 'in-use':
+      return {
+        code: 'not-staged',
+        text: `A run holds what lies ready on ${member}.`,
+        next: phrase`End that run first: ${lxd('runs')}`,
+      };
+    case 'download':
+    case 'too-slow':
+      return {
+        code: 'not-staged',
+        text: `The download on ${member} did not come to its end.`,
+        next: `Look whether ${member} reaches the store: snap download lxd; ${AGAIN}.`,
+      };
+    default:
+      return {
+        code: 'not-staged',
+        text: `${member} could not lay the snap ready (${reason}).`,
+        next: `Look at /var/lib/lockstep on ${member}, ${AGAIN}.`,
+      };
+  }
+}
+
+const MB = 1_000_000;
+
+function missingWords({ need, free }: Readonly<Record<string, string>>): string {
+  const missing = Number(need) - Number(free);
+  return missing > 0 ? `: ${Math.ceil(missing / MB)} MB more are needed` : '';
+}

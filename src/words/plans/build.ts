@@ -1,6 +1,0 @@
-/** How an LXD is called that members are to have. */
-import type { Build } from '../../domain/says/plan.ts';
-
-export function buildName({ version, extensions }: Build): string {
-  return version ?? `the build with ${extensions} API extensions`;
-}

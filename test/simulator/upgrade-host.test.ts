@@ -1,0 +1,80 @@
+/** The steps of an upgrade as texts on rehearsal members: under the real `sh`, with files where a script finds them. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
+import { stageText, stagingProgressText } from '../../src/lxd/staging.ts';
+import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
+import { createClock } from '../../src/adapters/system/clock.ts';
+import { createTimers } from '../../src/adapters/system/timers.ts';
+import { requireCluster } from '../contract/cluster.ts';
+import { SILENT } from '../support/silent-log.ts';
+import { STORE } from '../../src/lxd/shell/store.ts';
+
+const OLD = '38767';
+const NEXT = '39480';
+const DIR = 'd="$LOCKSTEP_ROOT/var/lib/lockstep/upgrade"; mkdir -p "$d"';
+
+const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
+const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
+let rehearsal: Rehearsal;
+
+beforeAll(async () => {
+  rehearsal = await runRehearsal({ scenario: 'upgrade-due', dir, idleMs: 0 });
+});
+
+afterAll(async () => {
+  await transport.close();
+  await rehearsal.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+async function run(name: string, text: string): Promise<string> {
+  const cluster = requireCluster(rehearsal.config);
+  const member = cluster.members.find((one) => one.name === name)!;
+  const outcome = await transport.exec(
+    { cluster: cluster.name, member, ssh: { ...cluster.ssh, sudo: true } },
+    { text, timeoutMs: 60_000 },
+  );
+  return 'stdout' in outcome
+    ? Buffer.from(outcome.stdout).toString() + Buffer.from(outcome.stderr).toString()
+    : JSON.stringify(outcome);
+}
+
+test('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', {
+  tags: 'long',
+}, async () => {
+  const [first, second] = await Promise.all(['m1', 'm2'].map((name) => run(name, stageText({ revision: NEXT }))));
+  expect(first).toMatch(new RegExp(`revision=${NEXT} version=5\\.21\\.5-8f1d0c2 sha256=[0-9a-f]{64} bytes=32000000`));
+  expect(second).toBe(first);
+  expect(await run('m1', stagingProgressText())).toContain('at=staged bytes=32000000 of=32000000');
+  const staged = await run('m1', `${DIR}; cat "$d/staged"; ls "$d/read"/*`);
+  expect(staged).toMatch(/base=core24\nhas-base=yes\nsnapd-wanted=2\.39\nsnapd=2\.63\n/);
+});
+
+test('it is installed from there, and the file of before can be kept', { tags: 'long' }, async () => {
+  const install = `${DIR}
+ln "$LOCKSTEP_ROOT/var/lib/snapd/snaps/lxd_${OLD}.snap" "$d/" && echo linked
+snap ack "$d/lxd_${NEXT}.assert" && snap install --no-wait "$d/lxd_${NEXT}.snap"
+until [ "$(readlink "$LOCKSTEP_ROOT/snap/lxd/current")" = ${NEXT} ]; do sleep 0.2; done
+cmp "$d/read/sbin/lxd" "$LOCKSTEP_ROOT/snap/lxd/current/sbin/lxd" && echo same`;
+  expect(await run('m1', install)).toBe('linked\n1\nsame\n');
+});
+
+test('snap info names the newest of another track, too', async () => {
+  expect(await run('m3', 'snap info lxd')).toMatch(
+    /^ {2}5\.21\/stable: 5\.21\.5-.*\n {2}6\/stable: 6\.7-\S+ \S+ \(41012\) /m,
+  );
+});
+
+test('a timer of the host opens a closed store, whoever is gone', { tags: 'long' }, async () => {
+  const text = `R=$LOCKSTEP_ROOT old_store=ours
+${STORE.replace('+ 1800', '+ 2')}close_store; snap get system store.access
+while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; systemctl is-active lockstep-store.timer`;
+  expect(await run('m3', text)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
+});
+
+test('a text that names a place of snapd or of Lockstep without its variable is refused', async () => {
+  expect(await run('m3', 'ls /var/lib/lockstep/upgrade')).toContain('does not hang on LOCKSTEP_ROOT');
+});
