@@ -1,4 +1,4 @@
-/** Stop a run after the step that is under way, or the staging of an upgrade. */
+/** `abort`: stops a run after its current step, or cancels the staging of an upgrade. */
 import { requireCluster } from '../src/app/context/clusters.ts';
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { abort as abortRun } from '../src/app/run/control.ts';
@@ -14,14 +14,14 @@ export const abort = defineCommand({
   },
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],
-  meantBy: ['stop', 'cancel'],
-  decides: () => true,
-  handle: async (call, { run, staging }) => {
-    if (staging !== null) return abortPreparation(call, requireCluster(call.deps, staging));
-    if (run === null && listPreparing(call).length > 0) return abortOnlyPreparation(call);
+  suggestFor: ['stop', 'cancel'],
+  isDecision: () => true,
+  handle: async (ctx, { run, staging }) => {
+    if (staging !== null) return abortPreparation(ctx, requireCluster(ctx.deps, staging));
+    if (run === null && listPreparing(ctx).length > 0) return abortOnlyPreparation(ctx);
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
-    const chosen = await chooseRun(call, { id: run, fits, command: 'abort' });
-    if (!chosen.ok) await call.tell(chosen.error);
-    else await abortRun(call, chosen.value);
+    const chosen = await chooseRun(ctx, { id: run, fits, command: 'abort' });
+    if (!chosen.ok) await ctx.replyPrivately(chosen.error);
+    else await abortRun(ctx, chosen.value);
   },
 });

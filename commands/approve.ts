@@ -1,4 +1,4 @@
-/** Approve a run that waits for it; the same as its button. */
+/** `approve`: approves a pending run. Equivalent to the Approve button. */
 import { approve as approveRun } from '../src/app/run/decide.ts';
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
@@ -25,15 +25,15 @@ export const approve = defineCommand({
     'approve r4k2x9a --confirm-stop 4',
     'approve r4k2x9a --break-glass "m3 burnt down"',
   ],
-  meantBy: ['yes', 'ok', 'lgtm'],
-  decides: () => true,
-  handle: async (call, values) => {
-    const chosen = await chooseRun(call, { id: values.run, fits: ['awaiting-approval'], command: 'approve' });
+  suggestFor: ['yes', 'ok', 'lgtm'],
+  isDecision: () => true,
+  handle: async (ctx, values) => {
+    const chosen = await chooseRun(ctx, { id: values.run, fits: ['awaiting-approval'], command: 'approve' });
     if (!chosen.ok) {
-      await call.tell(chosen.error);
+      await ctx.replyPrivately(chosen.error);
       return;
     }
-    await approveRun(call, chosen.value, {
+    await approveRun(ctx, chosen.value, {
       confirmStop: values['confirm-stop'],
       breakGlass: values['break-glass'],
       wait: !values['no-wait'],

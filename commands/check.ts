@@ -1,5 +1,5 @@
-/** Before a change: would moving to that version strand the cluster? */
-import { checkBeforeMove } from '../src/app/status/before-move.ts';
+/** `check`: reports whether a version change would leave the cluster unable to start. */
+import { handleCheck } from '../src/app/status/before-move.ts';
 import { defineCommand, requiredArgument, requiredOption } from '../src/app/parser/command-definition.ts';
 
 export const check = defineCommand({
@@ -14,6 +14,6 @@ export const check = defineCommand({
   },
   role: 'view',
   examples: ['check prod --to 5.21.2', 'check prod --to 30131'],
-  meantBy: ['downgrade'],
-  handle: (call, { cluster, to }) => checkBeforeMove(call, cluster, to),
+  suggestFor: ['downgrade'],
+  handle: (ctx, { cluster, to }) => handleCheck(ctx, cluster, to),
 });

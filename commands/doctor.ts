@@ -1,4 +1,4 @@
-/** Does everything that Lockstep needs work? */
+/** `doctor`: checks Lockstep's own prerequisites, locally and on the members. */
 import { doctor as examineAll } from '../src/app/status/doctor.ts';
 import { defineCommand } from '../src/app/parser/command-definition.ts';
 
@@ -8,6 +8,6 @@ export const doctor = defineCommand({
   params: {},
   role: 'view',
   examples: ['doctor'],
-  meantBy: ['diagnose', 'debug'],
-  handle: (call) => examineAll(call),
+  suggestFor: ['diagnose', 'debug'],
+  handle: (ctx) => examineAll(ctx),
 });

@@ -1,4 +1,7 @@
-/** The long answer: cause, evidence, what happens on the next restart, what to do. */
+/**
+ * `explain`: shows the full diagnosis, with the cause, the evidence, the effect of the next restart and the
+ * remediation.
+ */
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 import { explain as explainClusters } from '../src/app/status/status.ts';
 
@@ -8,6 +11,6 @@ export const explain = defineCommand({
   params: { cluster: argument({ kind: 'cluster' }, 'Which cluster; without it every one.') },
   role: 'view',
   examples: ['explain prod'],
-  meantBy: ['why', 'reason', 'cause'],
-  handle: (call, { cluster }) => explainClusters(call, cluster),
+  suggestFor: ['why', 'reason', 'cause'],
+  handle: (ctx, { cluster }) => explainClusters(ctx, cluster),
 });

@@ -1,4 +1,4 @@
-/** What one can type, generated from the definitions. */
+/** `help`: shows help that is generated from the command definitions. */
 import { help as showHelp } from '../src/app/parser/help.ts';
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 
@@ -8,5 +8,5 @@ export const help = defineCommand({
   params: { command: argument({ kind: 'command' }, 'Which command; without it all.') },
   role: null,
   examples: ['help', 'help recover'],
-  handle: (call, { command }) => showHelp(call, command),
+  handle: (ctx, { command }) => showHelp(ctx, command),
 });

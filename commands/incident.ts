@@ -1,4 +1,4 @@
-/** Incidents: open, take, close and annotate one, or list them. */
+/** `incident`: opens, updates, annotates and lists incidents. */
 import { requireCluster } from '../src/app/context/clusters.ts';
 import { handleIncident } from '../src/app/incident/incident-command.ts';
 import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
@@ -34,8 +34,8 @@ export const incident = defineCommand({
     'incident resolve i4k2x9a "refresh was taken back"',
     'incident list',
   ],
-  meantBy: ['note', 'ack', 'resolve'],
-  decides: ({ act }) => act !== 'list' && act !== 'note',
-  handle: (call, { cluster, ...values }) =>
-    handleIncident(call, { ...values, cluster: cluster === null ? null : requireCluster(call.deps, cluster) }),
+  suggestFor: ['note', 'ack', 'resolve'],
+  isDecision: ({ act }) => act !== 'list' && act !== 'note',
+  handle: (ctx, { cluster, ...values }) =>
+    handleIncident(ctx, { ...values, cluster: cluster === null ? null : requireCluster(ctx.deps, cluster) }),
 });

@@ -1,4 +1,4 @@
-/** The sub-commands, in the order in which help shows them. */
+/** The registry of `/lxd` subcommands, in the order in which help lists them. */
 import type { Command } from '../src/app/parser/command-definition.ts';
 import { abort } from './abort.ts';
 import { approve } from './approve.ts';

@@ -1,7 +1,7 @@
-/** Draft a recovery: a fresh look, a plan or a refusal, and an approval card. */
+/** `recover`: probes the cluster, then posts a recovery plan for approval or explains why there is none. */
 import { requireCluster } from '../src/app/context/clusters.ts';
 import { recover as draftRecovery } from '../src/app/run/recover.ts';
-import { WINDOW } from '../src/app/run/start-time.ts';
+import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { STRATEGIES } from '../src/domain/strategies/index.ts';
@@ -21,7 +21,10 @@ export const recover = defineCommand({
       { kind: 'enum', values: ['keep', 'stop'] },
       'Whether instances keep running (default) or may be stopped.',
     ),
-    at: option({ kind: 'moment', or: [WINDOW] }, 'Approved now, run then: a moment in UTC, or the next change window.'),
+    at: option(
+      { kind: 'moment', or: [WINDOW_KEYWORD] },
+      'Approved now, run then: a moment in UTC, or the next change window.',
+    ),
     reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
     'take-over': option(
       { kind: 'flag' },
@@ -38,12 +41,12 @@ export const recover = defineCommand({
     'recover prod --strategy planned-downgrade --to 5.21.2 --at "tue 02:00"',
     'recover prod --strategy unblock-dead-row --reason "m3 will not return"',
   ],
-  meantBy: ['fix', 'repair', 'heal', 'rollback', 'undo', 'draft'],
-  handle: (call, values) => {
-    const cluster = requireCluster(call.deps, values.cluster);
-    // It begins with staging, which a recovery has not.
-    if (values.strategy === 'upgrade' && !values['dry-run']) return upgrade(call, cluster, values);
-    return draftRecovery(call, cluster, {
+  suggestFor: ['fix', 'repair', 'heal', 'rollback', 'undo', 'draft'],
+  handle: (ctx, values) => {
+    const cluster = requireCluster(ctx.deps, values.cluster);
+    // An upgrade has to stage the snap first, which the recovery flow does not do.
+    if (values.strategy === 'upgrade' && !values['dry-run']) return upgrade(ctx, cluster, values);
+    return draftRecovery(ctx, cluster, {
       strategy: values.strategy,
       to: values.to,
       of: values.of,

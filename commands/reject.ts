@@ -1,7 +1,7 @@
-/** Reject a run that waits for approval; the same as its button. */
+/** `reject`: rejects a pending run. Equivalent to the Reject button. */
 import { reject as rejectRun } from '../src/app/run/decide.ts';
 import { argument, defineCommand, restOfLine } from '../src/app/parser/command-definition.ts';
-import { chooseRunWithWords } from '../src/app/run/run-choice.ts';
+import { chooseRunWithText } from '../src/app/run/run-choice.ts';
 
 export const reject = defineCommand({
   name: 'reject',
@@ -12,12 +12,12 @@ export const reject = defineCommand({
   },
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait for the night'],
-  meantBy: ['no', 'deny'],
-  decides: () => true,
-  handle: async (call, { run, why }) => {
-    const question = { id: run, fits: ['awaiting-approval'], command: 'reject' } as const;
-    const chosen = await chooseRunWithWords(call, question, why);
-    if (!chosen.ok) await call.tell(chosen.error);
-    else await rejectRun(call, chosen.value.run, chosen.value.words, null);
+  suggestFor: ['no', 'deny'],
+  isDecision: () => true,
+  handle: async (ctx, { run, why }) => {
+    const selector = { id: run, fits: ['awaiting-approval'], command: 'reject' } as const;
+    const chosen = await chooseRunWithText(ctx, selector, why);
+    if (!chosen.ok) await ctx.replyPrivately(chosen.error);
+    else await rejectRun(ctx, chosen.value.run, chosen.value.freeText, null);
   },
 });

@@ -1,4 +1,4 @@
-/** A person's verdict on a paused run. */
+/** `resume`: applies an operator's decision to a paused run. */
 import { resume as resumeRun } from '../src/app/run/control.ts';
 import { argument, defineCommand, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { chooseRun } from '../src/app/run/run-choice.ts';
@@ -19,16 +19,16 @@ export const resume = defineCommand({
   },
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],
-  meantBy: ['continue', 'retry'],
-  decides: () => true,
-  handle: async (call, { run, step, verdict }) => {
-    const chosen = await chooseRun(call, { id: run, fits: ['paused'], command: 'resume' });
+  suggestFor: ['continue', 'retry'],
+  isDecision: () => true,
+  handle: async (ctx, { run, step, verdict }) => {
+    const chosen = await chooseRun(ctx, { id: run, fits: ['paused'], command: 'resume' });
     if (!chosen.ok) {
-      await call.tell(chosen.error);
+      await ctx.replyPrivately(chosen.error);
       return;
     }
-    // A member's name may have an @ of its own.
+    // Split at the first @ only, because a member name may contain one.
     const [, id = null, member = null] = /^([^@]+)(?:@(.*))?$/s.exec(step ?? '') ?? [];
-    await resumeRun(call, chosen.value, { verdict, step: id, member, wait: true });
+    await resumeRun(ctx, chosen.value, { verdict, step: id, member, wait: true });
   },
 });

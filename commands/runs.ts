@@ -1,6 +1,6 @@
-/** The runs, or one of them in full. */
+/** `runs`: lists runs, or shows the details of one. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
-import { showRuns, showRunText } from '../src/app/run/runs.ts';
+import { showRuns, showRunScripts } from '../src/app/run/runs.ts';
 
 export const runs = defineCommand({
   name: 'runs',
@@ -11,5 +11,5 @@ export const runs = defineCommand({
   },
   role: 'view',
   examples: ['runs', 'runs r4k2x9a', 'runs r4k2x9a --text'],
-  handle: (call, { run, text }) => (text ? showRunText(call, run) : showRuns(call, run)),
+  handle: (ctx, { run, text }) => (text ? showRunScripts(ctx, run) : showRuns(ctx, run)),
 });

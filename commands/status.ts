@@ -1,4 +1,4 @@
-/** How clusters stand: one card each, and an explanation in its thread when one is out of step. */
+/** `status`: posts one health card per cluster, with an explanation in its thread if there are findings. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showStatus } from '../src/app/status/status.ts';
 
@@ -14,6 +14,6 @@ export const status = defineCommand({
   },
   role: 'view',
   examples: ['status', 'status prod', 'status prod --since 7d'],
-  meantBy: ['look', 'health', 'state', 'ps'],
-  handle: (call, { cluster, since }) => showStatus(call, cluster, since),
+  suggestFor: ['look', 'health', 'state', 'ps'],
+  handle: (ctx, { cluster, since }) => showStatus(ctx, cluster, since),
 });

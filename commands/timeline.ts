@@ -1,4 +1,4 @@
-/** What is on record. */
+/** `timeline`: shows or exports the recorded events. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showTimeline } from '../src/app/timeline/timeline.ts';
 
@@ -14,6 +14,6 @@ export const timeline = defineCommand({
   },
   role: 'view',
   examples: ['timeline prod', 'timeline r4k2x9a', 'timeline i4k2x9a', 'timeline i4k2x9a --format md'],
-  meantBy: ['log', 'logs', 'history', 'report'],
-  handle: (call, { about, format }) => showTimeline(call, about, format),
+  suggestFor: ['log', 'logs', 'history', 'report'],
+  handle: (ctx, { about, format }) => showTimeline(ctx, about, format),
 });

@@ -1,7 +1,7 @@
-/** Bring every member to another LXD: the snap laid ready everywhere first, then an approval, then all of them in one act. */
+/** `upgrade`: stages a snap revision on every member, then requests approval to switch all members to it together. */
 import { requireCluster } from '../src/app/context/clusters.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
-import { WINDOW } from '../src/app/run/start-time.ts';
+import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
 
 export const upgrade = defineCommand({
@@ -13,7 +13,10 @@ export const upgrade = defineCommand({
       { kind: 'text', placeholder: '<version|revision|channel>' },
       'Where to; without it the newest of the channel that the members track.',
     ),
-    at: option({ kind: 'moment', or: [WINDOW] }, 'Approved now, run then: a moment in UTC, or the next change window.'),
+    at: option(
+      { kind: 'moment', or: [WINDOW_KEYWORD] },
+      'Approved now, run then: a moment in UTC, or the next change window.',
+    ),
     reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
     'dry-run': option({ kind: 'flag' }, 'Show the target and the channel. Downloads nothing.'),
   },
@@ -25,9 +28,9 @@ export const upgrade = defineCommand({
     'upgrade prod --to 6/stable --dry-run',
     'upgrade prod --at "tue 02:00" --reason "monthly update"',
   ],
-  meantBy: ['update', 'refresh'],
-  handle: (call, { cluster: name, 'dry-run': isDryRun, ...request }) => {
-    const cluster = requireCluster(call.deps, name);
-    return isDryRun ? previewUpgrade(call, cluster, request.to) : upgradeCluster(call, cluster, request);
+  suggestFor: ['update', 'refresh'],
+  handle: (ctx, { cluster: name, 'dry-run': isDryRun, ...request }) => {
+    const cluster = requireCluster(ctx.deps, name);
+    return isDryRun ? previewUpgrade(ctx, cluster, request.to) : upgradeCluster(ctx, cluster, request);
   },
 });

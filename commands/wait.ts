@@ -1,4 +1,4 @@
-/** Wait for a run's end. */
+/** `wait`: waits until a run ends or pauses. */
 import { wait as waitFor } from '../src/app/run/control.ts';
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 import { chooseRunToWaitFor } from '../src/app/run/run-choice.ts';
@@ -9,9 +9,9 @@ export const wait = defineCommand({
   params: { run: argument({ kind: 'run' }, 'Which run; without it the only one under way.') },
   role: 'view',
   examples: ['wait', 'wait r4k2x9a'],
-  handle: async (call, { run }) => {
-    const chosen = await chooseRunToWaitFor(call, run);
-    if (!chosen.ok) await call.tell(chosen.error);
-    else await waitFor(call, chosen.value);
+  handle: async (ctx, { run }) => {
+    const chosen = await chooseRunToWaitFor(ctx, run);
+    if (!chosen.ok) await ctx.replyPrivately(chosen.error);
+    else await waitFor(ctx, chosen.value);
   },
 });

@@ -1,4 +1,4 @@
-/** The background watch: what is watched, on, off, and silence with an end. */
+/** `watch`: lists, enables, disables or temporarily mutes background monitoring. */
 import { requireCluster } from '../src/app/context/clusters.ts';
 import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { handleWatch } from '../src/app/watch/command.ts';
@@ -14,6 +14,6 @@ export const watch = defineCommand({
   },
   role: 'view',
   examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch off prod'],
-  handle: (call, { cluster, ...values }) =>
-    handleWatch(call, { ...values, cluster: cluster === null ? null : requireCluster(call.deps, cluster) }),
+  handle: (ctx, { cluster, ...values }) =>
+    handleWatch(ctx, { ...values, cluster: cluster === null ? null : requireCluster(ctx.deps, cluster) }),
 });

@@ -1,33 +1,33 @@
 /**
- * Composition root: store → SSH → prober → engine → app → chat, and their end in the opposite order. Knows every part and decides
- * nothing; the only place besides `cli` where adapters meet the app.
+ * The composition root. It wires up the store, SSH, prober, engine, app and chats, and shuts them down in reverse
+ * order. It has no business logic, and apart from `cli` it is the only place that connects adapters to the app.
  */
 import { COMMANDS } from '../commands/index.ts';
-import { createPicture } from './adapters/image/resvg.ts';
+import { createImageRenderer } from './adapters/image/resvg.ts';
 import { openStore, type SqliteStore } from './adapters/sqlite/open-store.ts';
 import { createSshTransport } from './adapters/ssh/transport.ts';
 import { createClock } from './adapters/system/clock.ts';
-import { hostName } from './adapters/system/host-name.ts';
+import { getHostName } from './adapters/system/host-name.ts';
 import { createIds } from './adapters/system/ids.ts';
 import { createTimers } from './adapters/system/timers.ts';
-import type { AppDeps, DoctorCheck, Runs } from './app/context/deps.ts';
-import { documentCommands } from './app/parser/docs.ts';
-import { stepFigures } from './app/status/figures.ts';
+import type { AppDeps, DoctorCheck, RunControl } from './app/context/deps.ts';
+import { buildCommandDocs } from './app/parser/docs.ts';
+import { toStepSample } from './app/status/figures.ts';
 import { createInbound, type HandleInbound } from './app/inbound/inbound.ts';
 import { checkApprovals } from './app/run/approvers.ts';
-import { createPresent } from './app/run/present.ts';
+import { createCardRenderer } from './app/run/present.ts';
 import { recordRestart } from './app/run/restart.ts';
-import { tidyStaged } from './app/staging/cleanup.ts';
-import { createTeller } from './app/run/tell-run.ts';
+import { cleanUpStagedFiles } from './app/staging/cleanup.ts';
+import { createRunNotifier } from './app/run/tell-run.ts';
 import type { ClusterConfig } from './domain/observation/cluster.ts';
 import type { ClusterName, RunId } from './domain/common/ids.ts';
 import type { Platform } from './domain/policy/person.ts';
 import type { Problem } from './domain/common/problem.ts';
 import { ok, type Result } from './domain/common/result.ts';
 import type { Run } from './domain/run/run.ts';
-import { LXD_CATALOGUE } from './engine/step-catalog.ts';
+import { LXD_STEP_CATALOG } from './engine/step-catalog.ts';
 import { createFailpoints, type Failpoints } from './engine/failpoints.ts';
-import { createMarkers } from './engine/lease/client.ts';
+import { createLeaseClient } from './engine/lease/client.ts';
 import { createOutbox, type Outbox } from './outbox/outbox.ts';
 import { createRunner, type Runner } from './engine/runner.ts';
 import { logPatterns, releaseTable } from './lxd/data/index.ts';
@@ -35,11 +35,11 @@ import type { ChatPort } from './ports/chat.ts';
 import type { Metrics } from './ports/metrics.ts';
 import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
-import { createOfferReader } from './probe/offers.ts';
+import { createUpdateReader } from './probe/offers.ts';
 import { createStager, type Stager } from './probe/stager.ts';
 import { createProber } from './probe/probe.ts';
 import { createSharedProber } from './probe/shared.ts';
-import { phraseText } from './domain/common/rich-text.ts';
+import { richTextToString } from './domain/common/rich-text.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -47,16 +47,16 @@ export interface LockstepOptions {
   readonly agentSocket: string | null;
   readonly log: Log;
   readonly codeVersion: string;
-  /** What a person would type to start this process. */
+  /** The command line that starts this process. */
   readonly command: string;
   readonly chats: readonly ChatPort[];
-  /** Least time between two edits of one card, in ms. */
+  /** Minimum time between two edits of the same card, in ms. */
   readonly minEditMs: number;
   readonly helpNotes: readonly string[];
-  /** Absent where nobody counts. */
+  /** Absent if metrics are disabled. */
   readonly metrics?: Metrics;
   localChecks(store: SqliteStore): Promise<readonly DoctorCheck[]>;
-  /** Armed by a test that composes Lockstep itself; none otherwise. */
+  /** Set only by tests that compose Lockstep themselves. */
   readonly failpoints?: Failpoints;
 }
 
@@ -64,16 +64,19 @@ export interface Lockstep {
   readonly handle: HandleInbound;
   readonly deps: AppDeps;
   readonly store: SqliteStore;
-  /** Takes up what an earlier process left; resolves when each of those runs ended or paused. */
+  /** Recovers the runs that an earlier process left unfinished. Resolves when each has ended or paused. */
   reconcile(): Promise<readonly Run[]>;
-  /** After a reload: ends the scheduled runs that can no longer start, and returns them. */
+  /** Cancels the scheduled runs that cannot start under a reloaded configuration, and returns them. */
   reviewScheduled(): Promise<readonly Run[]>;
-  /** Fires when a run has no worker any more and that could not be written: only another process can take it up. */
+  /**
+   * Fires when a run's worker has failed and the failure could not be recorded. Only a new process can recover that
+   * run.
+   */
   readonly stranded: AbortSignal;
   runsIdle(): Promise<void>;
-  /** Of that platform alone, where one is named. */
+  /** Resolves when pending cards have been delivered, on all platforms or only on `platform`. */
   outboxIdle(platform?: Platform): Promise<void>;
-  /** Drains: what was sent is awaited and recorded, then everything is closed. Idempotent. */
+  /** Waits for the steps in flight and records their results, then closes everything. Idempotent. */
   stop(): Promise<void>;
 }
 
@@ -84,28 +87,36 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const opened = openStore({ dataDir, command, clock, codeVersion });
   if (!opened.ok) return opened;
   const { metrics } = options;
-  const store = metrics === undefined ? opened.value : withStepsCounted(opened.value, metrics);
+  const store = metrics === undefined ? opened.value : withStepMetrics(opened.value, metrics);
   const head = store.checkHead();
-  if (!head.ok) log.warn(head.problem.text, { next: phraseText(head.problem.next) });
-  const tokenKey = await findTokenKey(store, ids);
+  if (!head.ok) log.warn(head.problem.text, { next: richTextToString(head.problem.next) });
+  const tokenKey = await ensureTokenKey(store, ids);
   const timers = createTimers();
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: options.agentSocket });
   const transport = connect();
-  const installation = await findInstallation(store, ids);
-  const markers = createMarkers({ transport, clock, timers, installation });
-  const looking = { releases: releaseTable, patterns: logPatterns, installation };
-  const prober = createProber({ transport, clock, ids, log, ...looking });
+  const installation = await ensureInstallationId(store, ids);
+  const leaseClient = createLeaseClient({ transport, clock, timers, installation });
+  const probeOptions = { releases: releaseTable, patterns: logPatterns, installation };
+  const prober = createProber({ transport, clock, ids, log, ...probeOptions });
   const chats = new Map<Platform, ChatPort>(options.chats.map((chat) => [chat.platform, chat]));
   const { clusters } = options;
-  const present = createPresent({ store, clock, clusters, tokenKey });
-  const outbox = createOutbox({ store, chats, present, clock, timers, log, minEditMs: options.minEditMs });
+  const cardRenderer = createCardRenderer({ store, clock, clusters, tokenKey });
+  const outbox = createOutbox({
+    store,
+    chats,
+    present: cardRenderer,
+    clock,
+    timers,
+    log,
+    minEditMs: options.minEditMs,
+  });
   const stranded = new AbortController();
   const runner = createRunner({
     store,
     transport,
     prober,
-    catalogue: LXD_CATALOGUE,
-    markers,
+    catalog: LXD_STEP_CATALOG,
+    leaseClient,
     releases: releaseTable,
     findCluster: (name) => clusters.find((cluster) => cluster.name === name),
     clock,
@@ -115,8 +126,8 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     failpoints: options.failpoints ?? createFailpoints(),
     checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
     onChange: () => outbox.kick(),
-    tell: createTeller({ store, chats, ids, log }),
-    onStranded: () => stranded.abort(),
+    notify: createRunNotifier({ store, chats, ids, log }),
+    onOrphaned: () => stranded.abort(),
   });
   const stager = createStager({ connect, timers });
   const deps: AppDeps = {
@@ -127,43 +138,43 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     timers,
     ids,
     log,
-    prober: createSharedProber({ prober, clock, atWorkSince: (name) => runningSince(store, name) }),
-    offers: createOfferReader({ connect, ids }),
+    prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
+    offers: createUpdateReader({ connect, ids }),
     stager,
-    markers,
-    runs: runsOver(runner, log),
+    lockHolders: leaseClient,
+    runs: createRunControl(runner, log),
     outbox,
     chats,
     tokenKey,
     codeVersion,
-    picture: createPicture(),
+    picture: createImageRenderer(),
     localChecks: () => options.localChecks(store),
-    docs: documentCommands(COMMANDS),
+    docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes,
     ...(metrics === undefined ? {} : { metrics }),
   };
   return ok(assemble({ deps, store, runner, stager, outbox, transport, timers, stranded: stranded.signal }));
 }
 
-/** What became of a step is counted once it is on record. */
-function withStepsCounted(store: SqliteStore, metrics: Metrics): SqliteStore {
+/** Wraps the store so that each step outcome is counted in the metrics after it has been recorded. */
+function withStepMetrics(store: SqliteStore, metrics: Metrics): SqliteStore {
   return {
     ...store,
     async recordOutcome(change) {
       const run = await store.recordOutcome(change);
-      const figures = stepFigures(run, change);
-      if (figures !== null) metrics.stepped(figures);
+      const sample = toStepSample(run, change);
+      if (sample !== null) metrics.recordStep(sample);
       return run;
     },
   };
 }
 
-async function runningSince(store: SqliteStore, name: ClusterName): Promise<number | null> {
+async function findRunStartTime(store: SqliteStore, name: ClusterName): Promise<number | null> {
   const run = await store.findActiveRun(name);
   return run?.state === 'running' ? run.startedAt : null;
 }
 
-interface Parts {
+interface Components {
   readonly deps: AppDeps;
   readonly store: SqliteStore;
   readonly runner: Runner;
@@ -174,16 +185,21 @@ interface Parts {
   readonly stranded: AbortSignal;
 }
 
-/** What is said of the last step goes out if a chat takes it now; it is on record, and told at the next start otherwise. */
-const LAST_WORDS_MS = 3_000;
-/** A short command may be over before what an earlier process left on the members is gone. */
-const TIDY_MS = 10_000;
-/** A delivery that hangs is not waited for longer. */
-const DELIVERY_MS = 10_000;
+/**
+ * How long shutdown waits for the last cards to be delivered. Any that remain are stored, and are delivered after the
+ * next start.
+ */
+const OUTBOX_DRAIN_TIMEOUT_MS = 3_000;
+/**
+ * How long shutdown waits for the cleanup of staged files from an earlier process, which can outlast a short command.
+ */
+const CLEANUP_TIMEOUT_MS = 10_000;
+/** How long shutdown waits for a delivery that hangs. */
+const DELIVERY_TIMEOUT_MS = 10_000;
 
-function assemble({ deps, store, runner, stager, outbox, transport, timers, stranded }: Parts): Lockstep {
+function assemble({ deps, store, runner, stager, outbox, transport, timers, stranded }: Components): Lockstep {
   let stopping: Promise<void> | null = null;
-  let tidying: Promise<void> = Promise.resolve();
+  let cleanup: Promise<void> = Promise.resolve();
   return {
     handle: createInbound(deps, COMMANDS),
     deps,
@@ -192,7 +208,7 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
     async reconcile() {
       await recordRestart(deps);
       outbox.kick();
-      tidying = tidyStaged(deps).catch((cause: unknown) => {
+      cleanup = cleanUpStagedFiles(deps).catch((cause: unknown) => {
         deps.log.error('what was staged could not be looked after', {}, cause);
       });
       const head = store.checkHead();
@@ -203,9 +219,9 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
     outboxIdle: (platform) => outbox.idle(platform),
     stop() {
       stopping ??= (async () => {
-        await Promise.all([runner.stop(), within(timers, TIDY_MS, tidying).then(() => stager.close())]);
-        await within(timers, LAST_WORDS_MS, outbox.idle());
-        await within(timers, DELIVERY_MS, outbox.stop());
+        await Promise.all([runner.stop(), waitAtMost(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close())]);
+        await waitAtMost(timers, OUTBOX_DRAIN_TIMEOUT_MS, outbox.idle());
+        await waitAtMost(timers, DELIVERY_TIMEOUT_MS, outbox.stop());
         await transport.close();
         await store.close();
       })();
@@ -214,14 +230,17 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
   };
 }
 
-async function within(timers: Timers, ms: number, work: Promise<void>): Promise<void> {
-  const enough = new AbortController();
-  await Promise.race([work, timers.sleep(ms, enough.signal)]);
-  enough.abort();
+async function waitAtMost(timers: Timers, ms: number, work: Promise<void>): Promise<void> {
+  const timeout = new AbortController();
+  await Promise.race([work, timers.sleep(ms, timeout.signal)]);
+  timeout.abort();
 }
 
-/** Work goes on after the command that began it; only a broken store makes it fail, and then its record stays as it is. */
-function runsOver(runner: Runner, log: Log): Runs {
+/**
+ * Adapts the runner for the app. Runs continue in the background after their command returns. They reject only if the
+ * store is broken, and their record is then left unchanged.
+ */
+function createRunControl(runner: Runner, log: Log): RunControl {
   return {
     begin(run: RunId) {
       runner.start(run).catch((cause: unknown) => log.error('a run stopped', { run }, cause));
@@ -234,23 +253,26 @@ function runsOver(runner: Runner, log: Log): Runs {
   };
 }
 
-/** The host and a few random characters: what another installation is told when it meets a marker of this one. Kept for good. */
-async function findInstallation(store: SqliteStore, ids: Ids): Promise<string> {
-  const known = await store.getMeta('installation');
-  if (known !== null) return known;
-  const host = hostName()
+/**
+ * Returns this installation's permanent ID, creating it from the host name and a random suffix on first use. Other
+ * installations see this ID in our lock files.
+ */
+async function ensureInstallationId(store: SqliteStore, ids: Ids): Promise<string> {
+  const existing = await store.getMeta('installation');
+  if (existing !== null) return existing;
+  const host = getHostName()
     .replace(/[^A-Za-z0-9.-]+/g, '-')
     .replace(/^[.-]+/, '')
     .slice(0, 40);
-  const made = `${host === '' ? 'lockstep' : host}-${ids.messageId().slice(1, 9)}`;
-  await store.setMeta('installation', made);
-  return made;
+  const created = `${host === '' ? 'lockstep' : host}-${ids.messageId().slice(1, 9)}`;
+  await store.setMeta('installation', created);
+  return created;
 }
 
-async function findTokenKey(store: SqliteStore, ids: Ids): Promise<string> {
-  const known = await store.getMeta('token-key');
-  if (known !== null) return known;
-  const made = `${ids.token()}${ids.token()}`;
-  await store.setMeta('token-key', made);
-  return made;
+async function ensureTokenKey(store: SqliteStore, ids: Ids): Promise<string> {
+  const existing = await store.getMeta('token-key');
+  if (existing !== null) return existing;
+  const created = `${ids.token()}${ids.token()}`;
+  await store.setMeta('token-key', created);
+  return created;
 }

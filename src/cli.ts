@@ -1,15 +1,15 @@
 #!/usr/bin/env node
 /**
- * The command line: the first word chooses, and only what that needs is loaded. Owns the exit code and the last boundary: what
- * nobody caught ends here with one sentence.
+ * The command-line entry point. The first argument selects a command, and only that command's code is loaded. This file
+ * sets the exit code and reports any error that the command did not catch.
  */
-import { complain, tell, USAGE_EXIT } from './cli/complain.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './cli/complain.ts';
 import { readVersion } from './cli/version.ts';
-import { crashLines } from './messages/cli/crash.ts';
+import { formatCrashLines } from './messages/cli/crash.ts';
 
-type Run = (args: readonly string[]) => Promise<number>;
+type CliCommand = (args: readonly string[]) => Promise<number>;
 
-const COMMANDS: Readonly<Record<string, () => Promise<Run>>> = {
+const COMMANDS: Readonly<Record<string, () => Promise<CliCommand>>> = {
   console: async () => (await import('./cli/console.ts')).consoleCommand,
   demo: async () => (await import('./cli/demo.ts')).demoCommand,
   start: async () => (await import('./cli/start.ts')).startCommand,
@@ -27,48 +27,53 @@ const COMMANDS: Readonly<Record<string, () => Promise<Run>>> = {
 const HELP: ReadonlySet<string> = new Set(['help', '--help', '-h']);
 
 async function main(argv: readonly string[]): Promise<number> {
-  const [word, ...args] = argv;
-  if (word === '--version' || word === '-v' || word === 'version') {
+  const [commandName, ...args] = argv;
+  if (commandName === '--version' || commandName === '-v' || commandName === 'version') {
     process.stdout.write(`${readVersion()}\n`);
     return 0;
   }
-  if (word === undefined) return help(undefined, USAGE_EXIT);
-  if (HELP.has(word)) return help(args[0]);
-  if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(word);
-  const load = Object.hasOwn(COMMANDS, word) ? COMMANDS[word] : undefined;
-  if (load === undefined) return unknownCommand(word);
+  if (commandName === undefined) return help(undefined, USAGE_EXIT);
+  if (HELP.has(commandName)) return help(args[0]);
+  if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(commandName);
+  const load = Object.hasOwn(COMMANDS, commandName) ? COMMANDS[commandName] : undefined;
+  if (load === undefined) return unknownCommand(commandName);
   return (await load())(args);
 }
 
-async function help(word: string | undefined, exitCode = 0): Promise<number> {
-  const { commandUsage, overview } = await import('./cli/usage.ts');
+async function help(commandName: string | undefined, exitCode = 0): Promise<number> {
+  const { formatCliCommandHelp, formatCliOverview } = await import('./cli/usage.ts');
   const { outputLayout } = await import('./cli/terminal.ts');
   const width = Math.min(outputLayout().width, 100);
-  const text = word === undefined || word.startsWith('-') ? overview(width) : commandUsage(word, width);
-  if (text === null) return unknownCommand(word ?? '');
+  const text =
+    commandName === undefined || commandName.startsWith('-')
+      ? formatCliOverview(width)
+      : formatCliCommandHelp(commandName, width);
+  if (text === null) return unknownCommand(commandName ?? '');
   process.stdout.write(text);
   return exitCode;
 }
 
-async function unknownCommand(word: string): Promise<number> {
-  const { ARGUMENT_FAULTS } = await import('./messages/cli/arguments.ts');
+async function unknownCommand(commandName: string): Promise<number> {
+  const { ARGUMENT_ERRORS } = await import('./messages/cli/arguments.ts');
   const { COMMANDS: typed } = await import('../commands/index.ts');
-  if (typed.some(({ name }) => name === word)) {
-    const { commandLine } = await import('./cli/installation.ts');
-    return complain(ARGUMENT_FAULTS.typedInChat(word, commandLine('console')));
+  if (typed.some(({ name }) => name === commandName)) {
+    const { formatCliCommand } = await import('./cli/installation.ts');
+    return reportUsageError(ARGUMENT_ERRORS.chatOnlyCommand(commandName, formatCliCommand('console')));
   }
   const { suggest } = await import('./app/parser/suggest.ts');
-  return complain(ARGUMENT_FAULTS.noCommand(word, suggest(word, [...Object.keys(COMMANDS), 'help'])));
+  return reportUsageError(
+    ARGUMENT_ERRORS.unknownCommand(commandName, suggest(commandName, [...Object.keys(COMMANDS), 'help'])),
+  );
 }
 
-/** What was written is flushed first; a handle that somebody left open doesn't keep the process. */
-function end(code: number): void {
+/** Flushes standard output and then exits explicitly, so that a leaked handle cannot keep the process alive. */
+function flushAndExit(code: number): void {
   process.exitCode = code;
   process.stdout.write('', () => process.exit(code));
 }
 
-main(process.argv.slice(2)).then(end, (error: unknown) => {
-  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  for (const line of crashLines(what)) tell(line);
-  end(1);
+main(process.argv.slice(2)).then(flushAndExit, (error: unknown) => {
+  const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  for (const line of formatCrashLines(details)) printStderr(line);
+  flushAndExit(1);
 });

@@ -247,7 +247,7 @@ describe('rules of direction', () => {
       'src/engine/admission/admit.ts',
       'src/engine/lease/run-lease.ts',
     ]);
-    expect(using(/\bmarkers\.take\(|\blease\.until = /)).toEqual(['src/engine/lease/run-lease.ts']);
+    expect(using(/\bleaseClient\.acquire\(|\blease\.until = /)).toEqual(['src/engine/lease/run-lease.ts']);
     // `recordIntent` refuses without a lease, and `step.ts` sends nothing without it.
     expect(using(/\bsendStep\(/)).toEqual(['src/engine/execution/execute-step.ts', 'src/engine/send.ts']);
     expect(using(/\bsendCleanup\(/)).toEqual(['src/engine/completion/clean-up.ts', 'src/engine/send.ts']);

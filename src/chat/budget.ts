@@ -2,12 +2,12 @@
  * How long a card may be before nobody reads it: lines at the width of a phone, from the first line to the buttons. What does not fit is
  * one press away. Pure.
  */
-import { widthOf } from './columns.ts';
+import { displayWidth } from './columns.ts';
 
 /** Characters in a line of a chat on a phone. */
 export const PHONE_WIDTH = 44;
 
-export const MOST_LINES = {
+export const MAX_CARD_LINES = {
   status: 12,
   incident: 10,
   plan: 14,
@@ -18,11 +18,11 @@ export const MOST_LINES = {
 } as const;
 
 /** Lines that a paragraph takes there. */
-export function linesOf(text: string): number {
+export function countPhoneLines(text: string): number {
   let lines = 1;
   let used = 0;
   for (const word of text.split(' ')) {
-    const width = widthOf(word);
+    const width = displayWidth(word);
     if (used > 0 && used + 1 + width <= PHONE_WIDTH) {
       used += 1 + width;
       continue;
@@ -35,10 +35,10 @@ export function linesOf(text: string): number {
 }
 
 /** As many of the first texts as fit into so many lines, and always the first. */
-export function fitting(texts: readonly string[], lines: number): readonly string[] {
+export function takeFitting(texts: readonly string[], lines: number): readonly string[] {
   let left = lines;
   return texts.filter((text, index) => {
-    left = left < 0 ? left : left - linesOf(text);
+    left = left < 0 ? left : left - countPhoneLines(text);
     return index === 0 || left >= 0;
   });
 }

@@ -3,7 +3,7 @@
  * by whoever renders it.
  */
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
-import { type Phrase, piecesOf } from '../domain/common/rich-text.ts';
+import { type RichText, toSegments } from '../domain/common/rich-text.ts';
 
 export type Part = string | Inline;
 
@@ -11,21 +11,21 @@ function parts(...all: readonly Part[]): readonly Inline[] {
   return all.map((part) => (typeof part === 'string' ? { kind: 'plain', text: part } : part));
 }
 
-export function mono(words: string): Inline {
-  return { kind: 'mono', text: words };
+export function mono(content: string): Inline {
+  return { kind: 'mono', text: content };
 }
 
-export function strong(words: string): Inline {
-  return { kind: 'strong', text: words };
+export function strong(content: string): Inline {
+  return { kind: 'strong', text: content };
 }
 
 /** People and groups as the configuration names them, in a row: mentions where the platform has such an account. */
 export function people(
   principals: readonly string[],
-  most: number = principals.length,
+  maxShown: number = principals.length,
   last: 'and' | 'or' = 'and',
 ): readonly Part[] {
-  const shown = principals.slice(0, most);
+  const shown = principals.slice(0, maxShown);
   const more = principals.length - shown.length;
   const named = shown.map((principal): Part => {
     return principal === '*' ? 'everybody' : { kind: 'user', principal, name: principal };
@@ -39,8 +39,8 @@ export function time(at: number): Inline {
   return { kind: 'time', at };
 }
 
-export function heading(words: string): Block {
-  return { kind: 'heading', text: words };
+export function heading(content: string): Block {
+  return { kind: 'heading', text: content };
 }
 
 export function text(...all: readonly Part[]): Block {
@@ -84,13 +84,13 @@ export function nextCommand(...commands: readonly string[]): Block {
 }
 
 /** The same, in words that somebody else chose. */
-export function nextWords(words: Phrase): Block {
-  return text('Next: ', ...phraseParts(words));
+export function nextStepBlock(content: RichText): Block {
+  return text('Next: ', ...richTextParts(content));
 }
 
 /** The commands that one could type stand out. */
-export function phraseParts(words: Phrase): readonly Part[] {
-  return piecesOf(words).map((piece) => (typeof piece === 'string' ? piece : mono(`/lxd ${piece.line}`)));
+export function richTextParts(content: RichText): readonly Part[] {
+  return toSegments(content).map((piece) => (typeof piece === 'string' ? piece : mono(`/lxd ${piece.line}`)));
 }
 
 export function message(

@@ -2,10 +2,10 @@
 import stringWidth from 'fast-string-width';
 
 /** East Asian signs and emoji take two columns, whatever they are made of; combining marks take none. */
-export function widthOf(text: string): number {
+export function displayWidth(text: string): number {
   return stringWidth(text);
 }
 
 export function padTo(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - widthOf(text)));
+  return text + ' '.repeat(Math.max(0, width - displayWidth(text)));
 }

@@ -46,12 +46,12 @@ export interface Action {
   /** Asked before the click counts; null where none is needed. */
   readonly confirm: { readonly title: string; readonly text: string } | null;
   /** Words that the click needs besides: a form where the platform has one, the rest of the line at the console. */
-  readonly ask?: Ask;
+  readonly ask?: InputPrompt;
   /** What does the same when it is typed, without what stands before a command. */
   readonly command?: string;
 }
 
-export interface Ask {
+export interface InputPrompt {
   readonly title: string;
   readonly label: string;
   readonly required: boolean;

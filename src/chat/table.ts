@@ -2,7 +2,7 @@
  * A table of the neutral model where there is little room: columns of a fixed-width face where all of it fits the narrowest window,
  * else a list, one line per row, that a client can break where it likes. Pure; takes visible text.
  */
-import { padTo, widthOf } from './columns.ts';
+import { padTo, displayWidth } from './columns.ts';
 
 const GAP = 2;
 const LETTER = /\p{L}/u;
@@ -13,13 +13,15 @@ type Row = readonly string[];
 export function gridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
   const grid = columns.some((column) => column.trim() !== '') ? [columns, ...rows] : rows;
   const count = Math.max(0, ...grid.map((row) => row.length));
-  const widths = Array.from({ length: count }, (_, at) => Math.max(0, ...grid.map((row) => widthOf(row[at] ?? ''))));
+  const widths = Array.from({ length: count }, (_, at) =>
+    Math.max(0, ...grid.map((row) => displayWidth(row[at] ?? ''))),
+  );
   let needed = GAP * Math.max(0, count - 1);
-  for (const each of widths) needed += each;
+  for (const columnWidth of widths) needed += columnWidth;
   if (needed > width) return null;
   return grid.map((row) =>
     widths
-      .map((each, at) => padTo(row[at] ?? '', each))
+      .map((columnWidth, at) => padTo(row[at] ?? '', columnWidth))
       .join(' '.repeat(GAP))
       .trimEnd(),
   );

@@ -1,20 +1,23 @@
-/** `lockstep archive FILE`: proves what was taken out of the timeline, lists it, and shows it like `timeline` shows what is still there. */
+/**
+ * `lockstep archive FILE`: verifies a timeline archive, then lists its contents or renders part of it as `timeline`
+ * would.
+ */
 import { readArchive, type Archive } from '../adapters/sqlite/archive-file.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { suggest } from '../app/parser/suggest.ts';
-import { visibleLine } from '../chat/visible.ts';
+import { toVisibleLine } from '../chat/visible.ts';
 import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { renderReport, TEXT_FORMATS, type TextFormat } from '../report/formats.ts';
-import { createSubject, type SubjectInput } from '../domain/timeline/subject.ts';
-import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
+import { createReportSubject, type ReportSubjectInput } from '../domain/timeline/subject.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import {
-  archiveLines,
-  badArchiveWords,
-  emptyArchiveWords,
-  notInArchive,
-  unverifiedRunsWords,
+  formatArchiveContents,
+  formatArchiveError,
+  formatEmptyArchive,
+  formatNotInArchive,
+  formatPartialVerification,
 } from '../messages/cli/records.ts';
-import { complain, tell } from './complain.ts';
+import { reportUsageError, printStderr } from './complain.ts';
 import { parseOptions } from './options.ts';
 import { readVersion } from './version.ts';
 import { dirname, resolve } from 'node:path';
@@ -24,44 +27,47 @@ import { StoreError } from '../ports/store.ts';
 
 const USAGE = 'lockstep archive FILE [NAME] [--format FORMAT]';
 
-/** 1 when the file is not what was archived. */
+/** Returns exit code 1 if the file fails verification. */
 export async function archiveCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptions(args, { format: 'string' } as const, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
   const [file, name, extra] = rest;
   if (file === undefined || extra !== undefined) {
-    return complain(ARGUMENT_FAULTS.archiveTakes(USAGE));
+    return reportUsageError(ARGUMENT_ERRORS.archiveUsage(USAGE));
   }
   const format = TEXT_FORMATS.find((each) => each === (values.format ?? 'md'));
-  if (format === undefined) return complain(ARGUMENT_FAULTS.noFormat(TEXT_FORMATS));
-  const read = await readArchive(file);
-  if (read.kind !== 'whole') {
-    tell(`lockstep: ${badArchiveWords(file, read)}`);
+  if (format === undefined) return reportUsageError(ARGUMENT_ERRORS.invalidFormat(TEXT_FORMATS));
+  const result = await readArchive(file);
+  if (result.kind !== 'whole') {
+    printStderr(`lockstep: ${formatArchiveError(file, result)}`);
     return 1;
   }
-  const recorded = await findHashOf(file, read.archive);
-  if (recorded !== null && recorded !== read.archive.sha256) {
-    tell(`lockstep: ${badArchiveWords(file, { kind: 'other-file' })}`);
+  const recorded = await lookUpRecordedHash(file, result.archive);
+  if (recorded !== null && recorded !== result.archive.sha256) {
+    printStderr(`lockstep: ${formatArchiveError(file, { kind: 'other-file' })}`);
     return 1;
   }
-  if (recorded === null) tell(`lockstep: ${unverifiedRunsWords()}`);
+  if (recorded === null) printStderr(`lockstep: ${formatPartialVerification()}`);
   if (name === undefined) {
-    process.stdout.write(`${overview(file, read.archive).map(visibleLine).join('\n')}\n`);
+    process.stdout.write(`${formatOverview(file, result.archive).map(toVisibleLine).join('\n')}\n`);
     return 0;
   }
   try {
-    return show(read.archive, name, format);
+    return printReport(result.archive, name, format);
   } catch (error) {
-    // The records of a file that nothing vouches for may lack anything.
+    // The records in an unverified file can be malformed.
     if (recorded !== null) throw error;
-    tell(`lockstep: ${badArchiveWords(file, { kind: 'unreadable', reason: 'malformed' })}`);
+    printStderr(`lockstep: ${formatArchiveError(file, { kind: 'unreadable', reason: 'malformed' })}`);
     return 1;
   }
 }
 
-/** Null unless the file is in the archive folder of a data directory whose timeline records it. */
-async function findHashOf(file: string, archive: Archive): Promise<string | null> {
+/**
+ * Returns the hash recorded for the archive. Returns null unless the file is in the archive folder of a data directory
+ * whose timeline records it.
+ */
+async function lookUpRecordedHash(file: string, archive: Archive): Promise<string | null> {
   const folder = dirname(resolve(file));
   const reader = openAudit(dirname(folder));
   if (!reader.ok) return null;
@@ -75,25 +81,25 @@ async function findHashOf(file: string, archive: Archive): Promise<string | null
   }
 }
 
-function overview(file: string, { entries, runs, incidents, last }: Archive): readonly string[] {
+function formatOverview(file: string, { entries, runs, incidents, last }: Archive): readonly string[] {
   const [first, final] = [entries[0], entries.at(-1)];
-  if (first === undefined || final === undefined) return [emptyArchiveWords()];
-  return archiveLines(file, { first, final, last, incidents, runs });
+  if (first === undefined || final === undefined) return [formatEmptyArchive()];
+  return formatArchiveContents(file, { first, final, last, incidents, runs });
 }
 
-function show(archive: Archive, name: string, format: TextFormat): number {
-  const about = findAbout(archive, name);
-  if (about === null) {
+function printReport(archive: Archive, name: string, format: TextFormat): number {
+  const scope = findScope(archive, name);
+  if (scope === null) {
     const names = [...archive.incidents, ...archive.runs].flatMap(({ id, cluster }) => [id, cluster]);
-    const near = suggest(name, [...new Set(names), 'everything']);
-    return complain(notInArchive(name, near));
+    const suggestion = suggest(name, [...new Set(names), 'everything']);
+    return reportUsageError(formatNotInArchive(name, suggestion));
   }
-  const ids = new Set(about.entries.map(({ run }) => run));
-  const subject = createSubject({
-    ...about,
+  const ids = new Set(scope.entries.map(({ run }) => run));
+  const subject = createReportSubject({
+    ...scope,
     name,
     runs: archive.runs.filter(({ id }) => ids.has(id)),
-    states: archive.entries.filter(({ cluster }) => about.cluster !== null && cluster === about.cluster),
+    states: archive.entries.filter(({ cluster }) => scope.cluster !== null && cluster === scope.cluster),
     members: [],
     head: archive.last,
     madeAt: createClock().nowMs(),
@@ -103,15 +109,17 @@ function show(archive: Archive, name: string, format: TextFormat): number {
   return 0;
 }
 
-type About = Pick<SubjectInput, 'kind' | 'cluster' | 'incident'> & { readonly entries: readonly TimelineEntry[] };
+type ArchiveScope = Pick<ReportSubjectInput, 'kind' | 'cluster' | 'incident'> & {
+  readonly entries: readonly TimelineEntry[];
+};
 
-function findAbout({ entries, runs, incidents }: Archive, name: string): About | null {
+function findScope({ entries, runs, incidents }: Archive, name: string): ArchiveScope | null {
   if (name === 'everything') return { kind: 'everything', cluster: null, incident: null, entries };
   const incident = incidents.find(({ id }) => id === name) ?? null;
   if (incident !== null) {
     const own = entries.filter((entry) => entry.incident === incident.id);
-    const led = new Set(own.flatMap(({ includes }) => includes ?? []));
-    const all = entries.filter((entry) => entry.incident === incident.id || led.has(entry.sequence));
+    const leadUp = new Set(own.flatMap(({ includes }) => includes ?? []));
+    const all = entries.filter((entry) => entry.incident === incident.id || leadUp.has(entry.sequence));
     return { kind: 'incident', cluster: incident.cluster, incident, entries: all };
   }
   const run = runs.find(({ id }) => id === name);
@@ -123,6 +131,8 @@ function findAbout({ entries, runs, incidents }: Archive, name: string): About |
       entries: entries.filter((entry) => entry.run === run.id),
     };
   }
-  const ofCluster = entries.filter(({ cluster }) => cluster === name);
-  return ofCluster.length === 0 ? null : { kind: 'cluster', cluster: name, incident: null, entries: ofCluster };
+  const clusterEntries = entries.filter(({ cluster }) => cluster === name);
+  return clusterEntries.length === 0
+    ? null
+    : { kind: 'cluster', cluster: name, incident: null, entries: clusterEntries };
 }

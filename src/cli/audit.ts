@@ -1,83 +1,97 @@
-/** `lockstep audit verify`: reads the whole chain, also while another process works on the data directory. */
+/**
+ * `lockstep audit verify`: verifies the whole hash chain. It works while another process is using the data directory.
+ */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { judgeArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
+import { verifyArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
 import { openAudit, type AuditReader } from '../adapters/sqlite/audit.ts';
-import { dataFiles } from '../adapters/sqlite/data-files.ts';
+import { getDataFiles } from '../adapters/sqlite/data-files.ts';
 import type { Problem } from '../domain/common/problem.ts';
-import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
-import { shellUsageOf } from '../messages/cli/manual.ts';
-import { archiveMissingWords, archivesWholeWords, badArchiveWords, chainWords } from '../messages/cli/records.ts';
-import { complain, tell } from './complain.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
+import {
+  formatArchiveMissing,
+  formatArchivesIntact,
+  formatArchiveError,
+  formatChainCheckResult,
+} from '../messages/cli/records.ts';
+import { reportUsageError, printStderr } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
-import { phraseText } from '../domain/common/rich-text.ts';
+import { richTextToString } from '../domain/common/rich-text.ts';
 import { dirname } from 'node:path';
-import { corruptProblem } from '../adapters/sqlite/sqlite-problem.ts';
+import { buildCorruptProblem } from '../adapters/sqlite/sqlite-problem.ts';
 
-const USAGE = shellUsageOf('audit');
+const USAGE = formatShellUsage('audit');
 
 export async function auditCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptions(args, { data: 'string', expect: 'string' } as const, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
   if (rest.length !== 1 || rest[0] !== 'verify') {
-    return complain(ARGUMENT_FAULTS.auditVerifies(USAGE));
+    return reportUsageError(ARGUMENT_ERRORS.auditUsage(USAGE));
   }
   if (values.expect !== undefined && !/^[0-9a-f]{64}$/.test(values.expect)) {
-    return complain(ARGUMENT_FAULTS.noHash());
+    return reportUsageError(ARGUMENT_ERRORS.invalidHash());
   }
   const opened = openWithoutClusters(values.data);
   if (!opened.ok) return opened.exitCode;
   const reader = openAudit(opened.setup.dataDir);
-  // A database that is no longer one is an answer to the question; a directory without one is not.
-  if (!reader.ok) return reader.error.code === 'data-corrupt' ? tellProblem(reader.error) : complain(reader.error);
+  // A corrupt database fails the verification (exit code 1), while a missing one is a usage error.
+  if (!reader.ok)
+    return reader.error.code === 'data-corrupt' ? printProblem(reader.error) : reportUsageError(reader.error);
   try {
-    return await verifyWith(reader.value, dataFiles(opened.setup.dataDir).archives, values.expect);
+    return await verifyWith(reader.value, getDataFiles(opened.setup.dataDir).archives, values.expect);
   } finally {
     reader.value.close();
   }
 }
 
 async function verifyWith(reader: AuditReader, archives: string, expect: string | undefined): Promise<number> {
-  const asked = reader.auditVerify(expect === undefined ? {} : { expect });
-  const older = await olderOf(reader, asked, archives, expect);
-  // What is expected may stand in an archive.
-  const verdict = older?.kind === 'whole' && older.hasExpected ? reader.auditVerify() : asked;
-  process.stdout.write(`${chainWords(verdict)}\n`);
-  if (older !== null) process.stdout.write(`${describeArchives(older, archives)}\n`);
-  const head = headOf(reader, verdict);
-  if (!head.ok) tellProblem(head.problem);
+  const initialVerdict = reader.auditVerify(expect === undefined ? {} : { expect });
+  const archivesVerdict = await verifyArchivedEntries(reader, initialVerdict, archives, expect);
+  // The expected hash may be in an archive.
+  const verdict =
+    archivesVerdict?.kind === 'whole' && archivesVerdict.hasExpected ? reader.auditVerify() : initialVerdict;
+  process.stdout.write(`${formatChainCheckResult(verdict)}\n`);
+  if (archivesVerdict !== null) process.stdout.write(`${formatArchivesVerdict(archivesVerdict, archives)}\n`);
+  const head = checkHeadFile(reader, verdict);
+  if (!head.ok) printProblem(head.problem);
   const damage = verdict.ok ? reader.findDamage() : null;
-  if (damage !== null) tellProblem(corruptProblem(dirname(archives), damage));
-  return verdict.ok && damage === null && head.ok && (older === null || older.kind === 'whole') ? 0 : 1;
+  if (damage !== null) printProblem(buildCorruptProblem(dirname(archives), damage));
+  return verdict.ok && damage === null && head.ok && (archivesVerdict === null || archivesVerdict.kind === 'whole')
+    ? 0
+    : 1;
 }
 
-/** Null where nothing was archived, or the database itself is not whole. */
-async function olderOf(
+/** Verifies the archives. Returns null if nothing has been archived or the chain in the database is broken. */
+async function verifyArchivedEntries(
   reader: AuditReader,
   verdict: AuditVerdict,
   archives: string,
   expect: string | undefined,
 ): Promise<ArchivesVerdict | null> {
   if (!verdict.ok && verdict.reason !== 'head') return null;
-  return reader.archived().sequence === 0 ? null : judgeArchives(archives, reader, expect);
+  return reader.archived().sequence === 0 ? null : verifyArchives(archives, reader, expect);
 }
 
-function describeArchives(verdict: ArchivesVerdict, archives: string): string {
+function formatArchivesVerdict(verdict: ArchivesVerdict, archives: string): string {
   switch (verdict.kind) {
     case 'whole':
-      return archivesWholeWords(verdict.files, archives);
+      return formatArchivesIntact(verdict.files, archives);
     case 'missing':
-      return archiveMissingWords(verdict.last, archives);
+      return formatArchiveMissing(verdict.last, archives);
     case 'broken':
-      return badArchiveWords(verdict.path, verdict.read);
+      return formatArchiveError(verdict.path, verdict.read);
     default:
       return assertNever(verdict);
   }
 }
 
-/** Also a head beside an unreadable table is told of, as far as the table can be read. */
-function headOf(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditReader['checkHead']> {
+/**
+ * Checks the head file even if the chain is broken. In that case a read error is ignored, because the damage has
+ * already been reported.
+ */
+function checkHeadFile(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditReader['checkHead']> {
   try {
     return reader.checkHead();
   } catch (error) {
@@ -86,9 +100,9 @@ function headOf(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditRea
   }
 }
 
-function tellProblem({ text, next }: Problem): number {
-  tell(`lockstep: ${text}`);
-  tell(`Next: ${phraseText(next)}`);
+function printProblem({ text, next }: Problem): number {
+  printStderr(`lockstep: ${text}`);
+  printStderr(`Next: ${richTextToString(next)}`);
   return 1;
 }
 

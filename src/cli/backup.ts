@@ -1,51 +1,59 @@
-/** `lockstep backup FILE` and `lockstep restore FILE`: Lockstep's own data as one file, made while it runs and put back while it does not. */
+/**
+ * `lockstep backup FILE` and `lockstep restore FILE`: copy Lockstep's database to and from a single file. A backup can
+ * be made while Lockstep is running, but a restore requires it to be stopped.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { copyOut } from '../adapters/sqlite/copies.ts';
-import { dataFiles } from '../adapters/sqlite/data-files.ts';
+import { backUpDatabase } from '../adapters/sqlite/copies.ts';
+import { getDataFiles } from '../adapters/sqlite/data-files.ts';
 import { restoreDatabase } from '../adapters/sqlite/restore.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { stopRestoredRuns } from '../app/run/restored.ts';
-import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
-import { archivesApartWords, backedUpWords, backupNotWhole, restoredLines } from '../messages/cli/records.ts';
-import { complain, tell } from './complain.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import {
+  formatArchivesNotIncluded,
+  formatBackupCreated,
+  formatBackupVerificationFailed,
+  formatRestoreResult,
+} from '../messages/cli/records.ts';
+import { reportUsageError, printStderr } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
 import { parseOptions } from './options.ts';
 import { readVersion } from './version.ts';
 
-const BACKUP = 'lockstep backup FILE [--data DIR]';
-const RESTORE = 'lockstep restore FILE [--data DIR]';
+const BACKUP_USAGE = 'lockstep backup FILE [--data DIR]';
+const RESTORE_USAGE = 'lockstep restore FILE [--data DIR]';
 
-interface Asked {
+interface BackupPaths {
   readonly file: string;
   readonly dataDir: string;
 }
 
 export function backupCommand(args: readonly string[]): Promise<number> {
-  const asked = read(args, BACKUP);
-  return Promise.resolve(typeof asked === 'number' ? asked : backup(asked));
+  const paths = parseBackupArgs(args, BACKUP_USAGE);
+  return Promise.resolve(typeof paths === 'number' ? paths : backup(paths));
 }
 
-function backup({ file, dataDir }: Asked): number {
-  const copied = copyOut(dataDir, file);
-  if (!copied.ok) return complain(copied.error);
+function backup({ file, dataDir }: BackupPaths): number {
+  const copied = backUpDatabase(dataDir, file);
+  if (!copied.ok) return reportUsageError(copied.error);
   const verdict = copied.value;
   if (verdict.ok) {
-    process.stdout.write(`${backedUpWords(file, dataDir, verdict.head)}\n`);
-    const { archives } = dataFiles(dataDir);
-    if (existsSync(archives)) process.stdout.write(`${archivesApartWords(archives)}\n`);
+    process.stdout.write(`${formatBackupCreated(file, dataDir, verdict.head)}\n`);
+    const { archives } = getDataFiles(dataDir);
+    if (existsSync(archives)) process.stdout.write(`${formatArchivesNotIncluded(archives)}\n`);
     return 0;
   }
-  const { text, next } = backupNotWhole(file);
-  tell(`lockstep: ${text}`);
-  tell(`Next: ${next}`);
+  const { text, next } = formatBackupVerificationFailed(file);
+  printStderr(`lockstep: ${text}`);
+  printStderr(`Next: ${next}`);
   return 1;
 }
 
 export async function restoreCommand(args: readonly string[]): Promise<number> {
-  const asked = read(args, RESTORE);
-  if (typeof asked === 'number') return asked;
-  const { file, dataDir } = asked;
+  const paths = parseBackupArgs(args, RESTORE_USAGE);
+  if (typeof paths === 'number') return paths;
+  const { file, dataDir } = paths;
   const nowMs = createClock().nowMs();
   const restored = await restoreDatabase({
     from: file,
@@ -57,19 +65,19 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
       return stopRestoredRuns(store, nowMs);
     },
   });
-  if (!restored.ok) return complain(restored.error);
-  process.stdout.write(`${restoredLines(asked, restored.value.aside, restored.value.prepared).join('\n')}\n`);
+  if (!restored.ok) return reportUsageError(restored.error);
+  process.stdout.write(`${formatRestoreResult(paths, restored.value.aside, restored.value.prepared).join('\n')}\n`);
   return 0;
 }
 
-/** Or the exit code of what is wrong with it. */
-function read(args: readonly string[], usage: string): Asked | number {
+/** Returns the parsed arguments, or an exit code after printing the error. */
+function parseBackupArgs(args: readonly string[], usage: string): BackupPaths | number {
   const parsed = parseOptions(args, { data: 'string' } as const, usage);
-  if (!parsed.ok) return complain(parsed.error);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
   const [file, ...more] = rest;
   if (file === undefined || more.length > 0) {
-    return complain(ARGUMENT_FAULTS.oneFile(usage));
+    return reportUsageError(ARGUMENT_ERRORS.fileRequired(usage));
   }
   const opened = openWithoutClusters(values.data);
   return opened.ok ? { file: resolve(file), dataDir: opened.setup.dataDir } : opened.exitCode;

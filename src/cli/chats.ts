@@ -1,6 +1,6 @@
 /**
- * The chat platforms that have a token: loads only those, since each SDK is large, and asks each what the doctor wants to know. A
- * platform that hangs is bounded here, so that it holds up nothing else.
+ * Loads, checks and stops the chat adapters. Only platforms that have a token are loaded, because each SDK is large.
+ * Checks and shutdown have timeouts, so that a hanging platform cannot block anything else.
  */
 import { COMMANDS } from '../../commands/index.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
@@ -8,22 +8,22 @@ import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import type { Config } from '../config/load.ts';
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
-import { goThrough } from '../adapters/chat-common/proxy.ts';
+import { installProxy } from '../adapters/chat-common/proxy.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
-import { silentChatWords } from '../messages/cli/service.ts';
+import { formatChatTimeoutHint } from '../messages/cli/service.ts';
 
-/** Other servers than the platforms' own, for tests. */
+/** Overrides of the platforms' API endpoints, for tests. */
 export interface Endpoints {
   readonly slackApiUrl?: string;
   readonly discordRest?: RestOptions;
 }
 
-/** What leads to the platforms. */
-export type Access = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy'>>;
+/** The credentials and proxy for connecting to the platforms. */
+export type ChatAccess = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy'>>;
 
 export interface ChatsOptions {
-  readonly access: Access;
-  /** Its content may change: each chat reads it at each use. */
+  readonly access: ChatAccess;
+  /** A reload changes this array in place, so adapters read it on every use. */
   readonly clusters: readonly ClusterConfig[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -31,11 +31,11 @@ export interface ChatsOptions {
   readonly endpoints?: Endpoints | undefined;
 }
 
-const CHECK_LIMIT_MS = 20_000;
+const CHECK_TIMEOUT_MS = 20_000;
 
 export async function loadChats(options: ChatsOptions): Promise<readonly ChatAdapter[]> {
   const { slack, discord, proxy = null } = options.access;
-  if (proxy !== null) goThrough(proxy);
+  if (proxy !== null) installProxy(proxy);
   return [
     ...(slack === null ? [] : [await loadSlack(options, slack)]),
     ...(discord === null ? [] : [await loadDiscord(options, discord)]),
@@ -44,7 +44,7 @@ export async function loadChats(options: ChatsOptions): Promise<readonly ChatAda
 
 async function loadSlack(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
-  slack: NonNullable<Access['slack']>,
+  slack: NonNullable<ChatAccess['slack']>,
 ): Promise<ChatAdapter> {
   const { createSlackChat } = await import('../adapters/slack/index.ts');
   const apiUrl = endpoints?.slackApiUrl;
@@ -53,11 +53,11 @@ async function loadSlack(
 
 async function loadDiscord(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
-  discord: NonNullable<Access['discord']>,
+  discord: NonNullable<ChatAccess['discord']>,
 ): Promise<ChatAdapter> {
   const { createDiscordChat } = await import('../adapters/discord/index.ts');
   const rest = endpoints?.discordRest;
-  const here = { clock, timers, log: log.child({ platform: 'discord' }) };
+  const system = { clock, timers, log: log.child({ platform: 'discord' }) };
   return createDiscordChat({
     ...discord,
     get channels() {
@@ -66,30 +66,30 @@ async function loadDiscord(
       );
     },
     commands: COMMANDS,
-    ...here,
+    ...system,
     ...(rest === undefined ? {} : { rest }),
   });
 }
 
-/** All platforms side by side; one that does not answer is a failed check. */
+/** Checks all platforms concurrently. A platform that times out is reported as a failed check. */
 export async function checkChats(chats: readonly ChatAdapter[], timers: Timers): Promise<readonly DoctorCheck[]> {
   const checks = await Promise.all(
-    chats.map(async (chat) => (await within(timers, CHECK_LIMIT_MS, chat.check())) ?? [silent(chat)]),
+    chats.map(async (chat) => (await withTimeout(timers, CHECK_TIMEOUT_MS, chat.check())) ?? [timedOutCheck(chat)]),
   );
   return checks.flat();
 }
 
-function silent({ platform }: ChatAdapter): DoctorCheck {
+function timedOutCheck({ platform }: ChatAdapter): DoctorCheck {
   return {
     id: `${platform}-reachable`,
     target: platform,
     state: 'fail',
-    next: silentChatWords(CHECK_LIMIT_MS / 1000),
+    next: formatChatTimeoutHint(CHECK_TIMEOUT_MS / 1000),
   };
 }
 
-/** For a process that asks once: what was opened for it is closed again. */
-export async function checkConfigured(options: ChatsOptions): Promise<readonly DoctorCheck[]> {
+/** Loads the adapters, checks them and stops them again. For processes that do not stay connected. */
+export async function checkConfiguredChats(options: ChatsOptions): Promise<readonly DoctorCheck[]> {
   const chats = await loadChats(options);
   try {
     return await checkChats(chats, options.timers);
@@ -98,27 +98,27 @@ export async function checkConfigured(options: ChatsOptions): Promise<readonly D
   }
 }
 
-const STOP_LIMIT_MS = 5_000;
+const STOP_TIMEOUT_MS = 5_000;
 
-/** Each has its own bound: the end of a connection can hang with the network. */
+/** Stops each adapter with its own timeout, because closing a connection can hang if the network is down. */
 export async function stopChats(chats: readonly ChatAdapter[], timers: Timers): Promise<void> {
   await Promise.all(
     chats.map((chat) =>
-      within(
+      withTimeout(
         timers,
-        STOP_LIMIT_MS,
+        STOP_TIMEOUT_MS,
         chat.stop().catch(() => undefined),
       ),
     ),
   );
 }
 
-/** Null when it took longer; nobody waits for it any more then. */
-async function within<T>(timers: Timers, ms: number, work: Promise<T>): Promise<T | null> {
-  const enough = new AbortController();
+/** Resolves to null if `work` takes longer than `ms`. The work is abandoned, not canceled. */
+async function withTimeout<T>(timers: Timers, ms: number, work: Promise<T>): Promise<T | null> {
+  const timeout = new AbortController();
   try {
-    return await Promise.race([work, timers.sleep(ms, enough.signal).then(() => null)]);
+    return await Promise.race([work, timers.sleep(ms, timeout.signal).then(() => null)]);
   } finally {
-    enough.abort();
+    timeout.abort();
   }
 }

@@ -1,16 +1,16 @@
-/** What goes wrong before anything starts: one sentence and the next step on standard error, and exit code 2. */
-import { visibleLine } from '../chat/visible.ts';
+/** Reports usage and startup errors: prints the error and the next step to standard error, and returns exit code 2. */
+import { toVisibleLine } from '../chat/visible.ts';
 import type { Problem } from '../domain/common/problem.ts';
-import { phraseText } from '../domain/common/rich-text.ts';
+import { richTextToString } from '../domain/common/rich-text.ts';
 
 export const USAGE_EXIT = 2;
 
-export function tell(line: string): void {
+export function printStderr(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-export function complain(problem: Pick<Problem, 'text' | 'next'>): number {
-  tell(`lockstep: ${visibleLine(problem.text)}`);
-  tell(`Next: ${visibleLine(phraseText(problem.next))}`);
+export function reportUsageError(problem: Pick<Problem, 'text' | 'next'>): number {
+  printStderr(`lockstep: ${toVisibleLine(problem.text)}`);
+  printStderr(`Next: ${toVisibleLine(richTextToString(problem.next))}`);
   return USAGE_EXIT;
 }

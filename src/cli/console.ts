@@ -1,4 +1,4 @@
-/** `lockstep console`: Lockstep with a terminal or a pipe as its chat. */
+/** `lockstep console`: runs Lockstep with a terminal or pipe in place of a chat platform. */
 import { join } from 'node:path';
 import { createConsoleChat, type ConsoleChat } from '../adapters/console/chat.ts';
 import { runInteractive } from '../adapters/console/interactive.ts';
@@ -10,32 +10,39 @@ import { startWatch } from '../app/watch/start-watch.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { createLog } from '../adapters/system/log.ts';
-import { osUser } from '../adapters/system/os-user.ts';
+import { getOsUser } from '../adapters/system/os-user.ts';
 import { COMMANDS } from '../../commands/index.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import { createFailpoints, type Failpoints } from '../engine/failpoints.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import type { Log } from '../ports/system.ts';
-import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
-import { afterwardsWords, askedToEndWords, greetingWords, helpHintWords } from '../messages/cli/console.ts';
-import { attachToService, BAD_ENDS, lostAnswers, tellOfService } from './attached.ts';
-import { complain, tell } from './complain.ts';
-import { checkConfigured } from './chats.ts';
-import { helpNotes } from './help-notes.ts';
-import { localChecks } from './local-checks.ts';
-import { openSetup, tellOfConfiguration, type Setup } from './open.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import {
+  formatExitEffect,
+  formatConsoleStopping,
+  formatGreeting,
+  formatConsoleHelpHint,
+} from '../messages/cli/console.ts';
+import { attachToService, UNSUCCESSFUL_STATES, reportLostOutput, printServiceHint } from './attached.ts';
+import { reportUsageError, printStderr } from './complain.ts';
+import { checkConfiguredChats } from './chats.ts';
+import { buildHelpNotes } from './help-notes.ts';
+import { runLocalChecks } from './local-checks.ts';
+import { openSetup, printConfigurationHint, type Setup } from './open.ts';
 import { parseOptions } from './options.ts';
-import { onSignals } from './signals.ts';
+import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 import { readVersion } from './version.ts';
 import { hasChat } from '../config/tokens.ts';
-import { orStopped } from '../ports/abortable.ts';
+import { raceWithAbort } from '../ports/abortable.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
-/** Edits are cheap here, and in their order they tell the story. */
+/** Console edits are not throttled, because they are cheap and each one shows a step of the progress. */
 const MIN_EDIT_MS = 0;
 
-/** `failpoints`: the command line gives none; a test that runs this command as its own process may. */
+/**
+ * `failpoints` cannot be set from the command line. Only a test that runs this command in its own process passes them.
+ */
 export async function consoleCommand(args: readonly string[], failpoints = createFailpoints()): Promise<number> {
   const types = {
     config: 'string',
@@ -46,21 +53,21 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
     fresh: 'boolean',
   } as const;
   const parsed = parseOptions(args, types, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
   if (rest.length > 0) {
-    return complain(ARGUMENT_FAULTS.extra('console', rest[0], USAGE));
+    return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('console', rest[0], USAGE));
   }
   if (values.as !== undefined && !isPersonName(values.as)) {
-    return complain(ARGUMENT_FAULTS.noName(values.as));
+    return reportUsageError(ARGUMENT_ERRORS.invalidName(values.as));
   }
   const attached = await attachToService(values);
   if (attached !== null) return attached;
   const opened = await openSetup(values);
   if (!opened.ok) return opened.exitCode;
-  if (values.data === undefined && opened.setup.rehearsal !== null) tellOfService();
-  if (values.scenario === undefined && opened.setup.rehearsal !== null) tellOfConfiguration();
-  return runConsole(opened.setup, { json: values.json, name: values.as ?? osUser(), failpoints });
+  if (values.data === undefined && opened.setup.rehearsal !== null) printServiceHint();
+  if (values.scenario === undefined && opened.setup.rehearsal !== null) printConfigurationHint();
+  return runConsole(opened.setup, { json: values.json, name: values.as ?? getOsUser(), failpoints });
 }
 
 interface ConsoleOptions {
@@ -80,39 +87,39 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
     layout: outputLayout,
   });
   const started = await openLockstep(setup, chat, { failpoints: options.failpoints, output });
-  if (!started.ok) return complain(started.error);
+  if (!started.ok) return reportUsageError(started.error);
   const lockstep = started.value;
   const session = createSession({
     backend: lockstep,
     chat,
     ids: lockstep.deps.ids,
     name: options.name,
-    osUser: osUser(),
+    osUser: getOsUser(),
     waitsForRuns: !interactive,
   });
-  greet(setup, session, { output: interactive ? output : null, json: options.json });
+  printGreeting(setup, session, { output: interactive ? output : null, json: options.json });
   const watch = startWatch(lockstep.deps);
   try {
-    return await converse({ lockstep, session, chat, output, interactive, setup });
+    return await runSession({ lockstep, session, chat, output, interactive, setup });
   } finally {
     await watch.stop();
     await lockstep.stop();
   }
 }
 
-interface Opening {
+interface OpenOptions {
   readonly failpoints?: Failpoints;
-  /** What stands on the same terminal as the log. */
+  /** The console output, which shares its terminal with the log. */
   readonly output?: TerminalOutput;
 }
 
 export function openLockstep(
   setup: Setup,
   chat: ConsoleChat,
-  { failpoints = createFailpoints(), output }: Opening = {},
+  { failpoints = createFailpoints(), output }: OpenOptions = {},
 ): ReturnType<typeof createLockstep> {
   const { config, dataDir } = setup;
-  // A person at a terminal reads answers, not the log; warnings and errors stay.
+  // Hide info logs, which would clutter the replies. Warnings and errors are still shown.
   const level = config.logLevel === 'info' ? 'warn' : config.logLevel;
   const screen = process.stderr.isTTY ? output?.screen : undefined;
   const log = createLog({ level, ...(screen === undefined ? {} : { write: (line) => screen.print(line.trimEnd()) }) });
@@ -126,20 +133,23 @@ export function openLockstep(
     command: ['lockstep', ...process.argv.slice(2)].join(' '),
     chats: [chat],
     minEditMs: MIN_EDIT_MS,
-    helpNotes: helpNotes(setup),
-    localChecks: async (store) => [...(await localChecks(setup, store)), ...(await checkTokens(setup, log))],
+    helpNotes: buildHelpNotes(setup),
+    localChecks: async (store) => [...(await runLocalChecks(setup, store)), ...(await checkTokens(setup, log))],
     failpoints,
   });
 }
 
-/** The console speaks to no platform; the doctor looks at those that have a token. A rehearsal leaves them alone. */
+/**
+ * Checks the chat platforms that have a token, for `doctor`. The console does not otherwise connect to them, and the
+ * simulator skips the check.
+ */
 function checkTokens({ config, rehearsal }: Setup, log: Log): Promise<readonly DoctorCheck[]> {
   if (rehearsal !== null || !hasChat(config)) return Promise.resolve([]);
   const system = { clock: createClock(), timers: createTimers(), log };
-  return checkConfigured({ access: config, clusters: config.clusters, ...system });
+  return checkConfiguredChats({ access: config, clusters: config.clusters, ...system });
 }
 
-interface Conversation {
+interface SessionContext {
   readonly lockstep: Lockstep;
   readonly session: ConsoleSession;
   readonly chat: ConsoleChat;
@@ -148,9 +158,9 @@ interface Conversation {
   readonly setup: Setup;
 }
 
-async function converse(conversation: Conversation): Promise<number> {
-  const { lockstep, session, chat, output, interactive, setup } = conversation;
-  const stop = onSignals({ interrupts: !interactive });
+async function runSession(context: SessionContext): Promise<number> {
+  const { lockstep, session, chat, output, interactive, setup } = context;
+  const stop = createShutdownSignal({ interrupts: !interactive });
   const reconciled = lockstep.reconcile();
   reconciled.catch(() => undefined);
   if (interactive) {
@@ -165,22 +175,22 @@ async function converse(conversation: Conversation): Promise<number> {
       chat,
       completion,
       stop,
-      afterwards: afterwardsWords('own'),
+      exitNotice: formatExitEffect('own'),
     });
   } else {
-    await orStopped(reconciled, stop);
+    await raceWithAbort(reconciled, stop);
     await runPiped(process.stdin, session, stop);
   }
   if (stop.aborted) {
-    tell(`lockstep: ${askedToEndWords('own')}`);
+    printStderr(`lockstep: ${formatConsoleStopping('own')}`);
     return 130;
   }
-  const code = await exitCodeOf(lockstep, session, await reconciled);
-  return lostAnswers(output) ? 1 : code;
+  const code = await computeExitCode(lockstep, session, await reconciled);
+  return reportLostOutput(output) ? 1 : code;
 }
 
-/** 1 when a run that was handled here ended badly, or a throw reached the boundary. */
-async function exitCodeOf(
+/** Returns 1 if a run handled by this console was unsuccessful or a command threw, and 0 otherwise. */
+async function computeExitCode(
   lockstep: Lockstep,
   session: ConsoleSession,
   reconciled: Awaited<ReturnType<Lockstep['reconcile']>>,
@@ -189,21 +199,21 @@ async function exitCodeOf(
   const handled = new Set([...session.runs, ...reconciled.map((run) => run.id)]);
   for (const id of handled) {
     const run = await lockstep.store.findRun(id);
-    if (run !== null && BAD_ENDS.has(run.state)) return 1;
+    if (run !== null && UNSUCCESSFUL_STATES.has(run.state)) return 1;
   }
   return 0;
 }
 
-interface Greeting {
-  /** Null when standard output belongs to a program. */
+interface GreetingOptions {
+  /** Null if standard output is not interactive. */
   readonly output: TerminalOutput | null;
   readonly json: boolean;
 }
 
-function greet(setup: Setup, session: ConsoleSession, { output, json }: Greeting): void {
+function printGreeting(setup: Setup, session: ConsoleSession, { output, json }: GreetingOptions): void {
   const { rehearsal, config } = setup;
   const clusters = config.clusters.map((cluster) => cluster.name);
-  const line = greetingWords({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
-  if (output !== null) output.print(wrap(`${line} ${helpHintWords()}`, outputLayout().width).join('\n'));
-  else if (rehearsal !== null || !json) tell(line);
+  const line = formatGreeting({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
+  if (output !== null) output.print(wrap(`${line} ${formatConsoleHelpHint()}`, outputLayout().width).join('\n'));
+  else if (rehearsal !== null || !json) printStderr(line);
 }

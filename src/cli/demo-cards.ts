@@ -1,30 +1,33 @@
 /**
- * What the guided tour shows of each answer, so that a step fits on one screen: the card that it is about, without evidence and buttons.
- * Nothing is reworded. Pure.
+ * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without evidence or
+ * buttons, and its wording is unchanged.
  */
-import type { Rendered } from '../ports/chat.ts';
+import type { RenderedMessage } from '../ports/chat.ts';
 
-/** What happened, why, and what to do; then come the details. */
-const WHY = 3;
+/** Number of blocks to keep from an explanation: what happened, why and what to do. The details follow them. */
+const EXPLANATION_BLOCKS = 3;
 
-interface Place {
+interface MessagePosition {
   readonly thread: string | null;
   readonly isEdit: boolean;
-  /** What changes can be drawn in its place; else each change takes a line. */
+  /** Whether cards can be redrawn in place. Otherwise each change is printed as a new line. */
   readonly isScreen: boolean;
 }
 
-/** Null for what another card says. */
-export function onStage(rendered: Rendered, { thread, isEdit, isScreen }: Place): Rendered | null {
+/** Returns the trimmed message, or null if another card already covers it. */
+export function trimForDemo(
+  rendered: RenderedMessage,
+  { thread, isEdit, isScreen }: MessagePosition,
+): RenderedMessage | null {
   const { message, data, interim } = rendered;
   if (message.blocks.length === 0) return isScreen ? rendered : null;
   const isIncident = data === null && thread === null;
-  const isAside = thread !== null && data?.kind === 'explanation';
-  if (isIncident || isAside || (interim === true && !isEdit)) return null;
-  const isUnderWay =
+  const isThreadExplanation = thread !== null && data?.kind === 'explanation';
+  if (isIncident || isThreadExplanation || (interim === true && !isEdit)) return null;
+  const isInProgress =
     data?.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
   const blocks = message.blocks
     .filter(({ kind }) => kind !== 'code')
-    .slice(0, data?.kind === 'explanation' ? WHY : undefined);
-  return { ...rendered, message: { ...message, blocks, actions: [] }, data: isUnderWay && !isScreen ? null : data };
+    .slice(0, data?.kind === 'explanation' ? EXPLANATION_BLOCKS : undefined);
+  return { ...rendered, message: { ...message, blocks, actions: [] }, data: isInProgress && !isScreen ? null : data };
 }

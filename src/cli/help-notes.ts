@@ -1,8 +1,8 @@
-/** The lines at the end of the help: which clusters there are, and that a rehearsal is one. */
-import { clustersNote, rehearsalNote } from '../messages/cli/console.ts';
+/** Returns the closing lines of the help, which list the clusters or name the simulator scenario. */
+import { formatClustersFooter, formatSimulatorFooter } from '../messages/cli/console.ts';
 import type { Setup } from './open.ts';
 
-export function helpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
-  if (rehearsal === null) return [clustersNote(config.clusters.map((cluster) => cluster.name))];
-  return [rehearsalNote(rehearsal.scenario)];
+export function buildHelpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
+  if (rehearsal === null) return [formatClustersFooter(config.clusters.map((cluster) => cluster.name))];
+  return [formatSimulatorFooter(rehearsal.scenario)];
 }

@@ -1,6 +1,6 @@
 /**
- * Where this Lockstep stands. Messages name its example files as the repository does; on the command line they get the place where a
- * person finds them, and commands the form that works there.
+ * Locates this Lockstep installation and reads its version. Messages refer to example files by their repository path,
+ * so the CLI rewrites those paths, and suggested commands, to the form that works in this installation.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -11,15 +11,15 @@ export interface Installation {
   readonly version: string;
 }
 
-/** From `dist/src/cli/` as from `src/cli/`: the nearest package.json upwards that names Lockstep. */
+/** Searches upward for Lockstep's package.json, which works from both `dist/src/cli/` and `src/cli/`. */
 export function findInstallation(from = dirname(fileURLToPath(import.meta.url))): Installation | null {
   const path = join(from, 'package.json');
   if (existsSync(path)) {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
     if (isLockstep(value)) return { folder: from, version: value.version };
   }
-  const up = dirname(from);
-  return up === from ? null : findInstallation(up);
+  const parent = dirname(from);
+  return parent === from ? null : findInstallation(parent);
 }
 
 function isLockstep(value: unknown): value is { readonly name: 'lockstep'; readonly version: string } {
@@ -27,16 +27,22 @@ function isLockstep(value: unknown): value is { readonly name: 'lockstep'; reado
   return value.name === 'lockstep' && typeof value.version === 'string';
 }
 
-const SHIPPED = /(?<![\w/.])(?:deploy\/[\w-]+(?:\.[\w-]+)*|\.env\.example)/g;
+const BUNDLED_FILE = /(?<![\w/.])(?:deploy\/[\w-]+(?:\.[\w-]+)*|\.env\.example)/g;
 
-/** In the folder of the installation itself the short name is the right one. */
-export function placeFiles(text: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
+/**
+ * Expands the paths of bundled files in `text` to absolute paths, unless the working directory is the installation
+ * folder.
+ */
+export function expandBundledPaths(text: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
   if (folder === undefined || folder === cwd) return text;
-  return text.replace(SHIPPED, (name) => (existsSync(join(folder, name)) ? join(folder, name) : name));
+  return text.replace(BUNDLED_FILE, (name) => (existsSync(join(folder, name)) ? join(folder, name) : name));
 }
 
-/** `lockstep` is found where it was installed for everybody; a project has it for npx, and a checkout as a script. */
-export function commandLine(args: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
+/**
+ * Formats a command for this installation: `npm run` in a checkout, `npx lockstep` in a project that depends on it, and
+ * otherwise `lockstep`.
+ */
+export function formatCliCommand(args: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
   if (folder === cwd) return `npm run --silent ${args.replace(' ', ' -- ')}`;
   const isInProject = folder !== undefined && relative(cwd, folder) === join('node_modules', 'lockstep');
   return `${isInProject ? 'npx ' : ''}lockstep ${args}`;

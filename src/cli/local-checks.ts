@@ -1,15 +1,15 @@
-/** What `doctor` can check without a member: configuration, data directory and its disk, the database and its chain. */
+/** The `doctor` checks that need no member: configuration, free disk space, and the database with its hash chain. */
 import { statfs } from 'node:fs/promises';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
-import { damagedTimelineWords, littleRoomWords } from '../messages/answers/doctor.ts';
+import { formatCorruptTimelineHint, formatLowDiskSpaceHint } from '../messages/answers/doctor.ts';
 import type { Setup } from './open.ts';
-import { phraseText } from '../domain/common/rich-text.ts';
+import { richTextToString } from '../domain/common/rich-text.ts';
 
 const DISK_WARN_BYTES = 1024 ** 3;
 const DISK_FAIL_BYTES = 64 * 1024 ** 2;
 
-export async function localChecks(setup: Setup, store: SqliteStore): Promise<readonly DoctorCheck[]> {
+export async function runLocalChecks(setup: Setup, store: SqliteStore): Promise<readonly DoctorCheck[]> {
   return [...configChecks(setup), await diskCheck(setup.dataDir), databaseCheck(setup.dataDir, store)];
 }
 
@@ -17,8 +17,8 @@ function configChecks({ config }: Setup): readonly DoctorCheck[] {
   const target = config.clustersPath ?? 'environment';
   if (config.warnings.length === 0) return [{ id: 'config', target, state: 'ok', next: null }];
   return config.warnings.map(({ where, text, next }) => {
-    const what = where === '' ? text : `${where}: ${text}`;
-    return { id: 'config', target, state: 'warn', next: `${what} ${next}` };
+    const description = where === '' ? text : `${where}: ${text}`;
+    return { id: 'config', target, state: 'warn', next: `${description} ${next}` };
   });
 }
 
@@ -26,14 +26,14 @@ async function diskCheck(dataDir: string): Promise<DoctorCheck> {
   const { bavail, bsize } = await statfs(dataDir);
   const free = bavail * bsize;
   const state = free < DISK_FAIL_BYTES ? 'fail' : free < DISK_WARN_BYTES ? 'warn' : 'ok';
-  return { id: 'disk', target: dataDir, state, next: state === 'ok' ? null : littleRoomWords(free) };
+  return { id: 'disk', target: dataDir, state, next: state === 'ok' ? null : formatLowDiskSpaceHint(free) };
 }
 
 function databaseCheck(dataDir: string, store: SqliteStore): DoctorCheck {
   const check = { id: 'database', target: dataDir };
   const head = store.checkHead();
-  if (!head.ok) return { ...check, state: 'fail', next: phraseText(head.problem.next) };
+  if (!head.ok) return { ...check, state: 'fail', next: richTextToString(head.problem.next) };
   const verdict = store.auditVerify();
   if (verdict.ok) return { ...check, state: 'ok', next: null };
-  return { ...check, state: 'fail', next: damagedTimelineWords(verdict.sequence) };
+  return { ...check, state: 'fail', next: formatCorruptTimelineHint(verdict.sequence) };
 }

@@ -1,19 +1,19 @@
 /**
- * What whoever watches the service from outside may read: `/healthz`, `/readyz`, `/metrics`. Owns what healthy and ready mean, and
- * gathers what is read at each asking.
+ * Serves `/healthz`, `/readyz` and `/metrics` for external monitoring of the service. It defines liveness and
+ * readiness, and collects the gauge values on each scrape.
  */
-import { createRegistry, type Figures } from '../adapters/metrics/registry.ts';
-import { servePages, type Page } from '../adapters/metrics/server.ts';
+import { createRegistry, type ScrapeData } from '../adapters/metrics/registry.ts';
+import { startMetricsServer, type EndpointResponse } from '../adapters/metrics/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { ChatAdapter } from '../app/inbound/chat-api.ts';
-import { findWatchSetting, periodOf, scopeOf } from '../app/watch/settings.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope } from '../app/watch/settings.ts';
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { Platform } from '../domain/policy/person.ts';
 import type { Metrics } from '../ports/metrics.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
-import { notReadyWords, stillWords } from '../messages/cli/service.ts';
+import { formatServiceNotReady, formatEventLoopStalled } from '../messages/cli/service.ts';
 
-export interface ObservedOptions {
+export interface MonitoringOptions {
   readonly port: number;
   readonly host: string;
   readonly version: string;
@@ -22,54 +22,54 @@ export interface ObservedOptions {
   readonly log: Log;
 }
 
-/** The parts of a service that runs. */
-interface Observable {
+/** The parts of a running service that the endpoints read. */
+interface MonitoredService {
   readonly store: Pick<SqliteStore, 'countRuns' | 'dueCards' | 'getMeta'>;
   readonly clusters: readonly ClusterConfig[];
   readonly chats: readonly Pick<ChatAdapter, 'platform' | 'isUp'>[];
 }
 
-export interface Observed {
+export interface MonitoringServer {
   readonly metrics: Metrics;
   readonly listening: Promise<number | null>;
-  /** From now on there is something to read. */
-  attach(service: Observable): void;
-  /** The service's loop went round once more. */
-  turned(): void;
-  /** Whether the configuration that was read last counts. */
-  reloaded(isTaken: boolean): void;
-  /** The service ends: its loop stands still, and that is right. */
-  ends(): void;
+  /** Connects the started service. Until then, `/readyz` reports that it is not ready. */
+  attach(service: MonitoredService): void;
+  /** Records one iteration of the service's periodic loop. */
+  heartbeat(): void;
+  /** Records whether the last configuration reload was applied. */
+  reloaded(isApplied: boolean): void;
+  /** Marks the service as shutting down, so that its stopped loop does not fail `/healthz`. */
+  markShuttingDown(): void;
   stop(): Promise<void>;
 }
 
-/** The loop turns four times a minute. */
-const STILL_MS = 180_000;
+/** The service is unhealthy if its loop, which normally runs every 15 s, stalls for this long. */
+const STALL_TIMEOUT_MS = 180_000;
 
-export function observe(options: ObservedOptions): Observed {
+export function startMonitoringServer(options: MonitoringOptions): MonitoringServer {
   const { clock } = options;
   const registry = createRegistry(options.version);
-  const ages = createAges(clock);
-  let service: Observable | null = null;
-  let isEnding = false;
-  let turnedAt = clock.monotonicMs();
+  const ages = createPendingAges(clock);
+  let service: MonitoredService | null = null;
+  let isShuttingDown = false;
+  let lastHeartbeatAt = clock.monotonicMs();
 
-  const healthz = (): Page => {
-    const stillMs = clock.monotonicMs() - turnedAt;
-    if (isEnding || stillMs < STILL_MS) return { status: 200, text: 'ok\n' };
-    return { status: 503, text: `${stillWords(Math.round(stillMs / 1000))}\n` };
+  const healthz = (): EndpointResponse => {
+    const stalledMs = clock.monotonicMs() - lastHeartbeatAt;
+    if (isShuttingDown || stalledMs < STALL_TIMEOUT_MS) return { status: 200, text: 'ok\n' };
+    return { status: 503, text: `${formatEventLoopStalled(Math.round(stalledMs / 1000))}\n` };
   };
-  const server = servePages({
+  const server = startMetricsServer({
     ...options,
     pages: {
       '/healthz': healthz,
       '/readyz': () => {
-        if (isEnding) return { status: 503, text: 'Ending.\n' };
-        return service === null ? { status: 503, text: `${notReadyWords()}\n` } : readyPage(service);
+        if (isShuttingDown) return { status: 503, text: 'Ending.\n' };
+        return service === null ? { status: 503, text: `${formatServiceNotReady()}\n` } : readyPage(service);
       },
       '/metrics': async () => ({
         status: 200,
-        text: await registry.read(service === null ? NOTHING : await figuresOf(service, ages)),
+        text: await registry.read(service === null ? EMPTY_GAUGES : await collectGauges(service, ages)),
         contentType: registry.contentType,
       }),
     },
@@ -80,29 +80,31 @@ export function observe(options: ObservedOptions): Observed {
     attach(started) {
       service = started;
     },
-    turned() {
-      turnedAt = clock.monotonicMs();
+    heartbeat() {
+      lastHeartbeatAt = clock.monotonicMs();
     },
-    reloaded: (isTaken) => registry.reloaded(isTaken),
-    ends() {
-      isEnding = true;
+    reloaded: (isApplied) => registry.reloaded(isApplied),
+    markShuttingDown() {
+      isShuttingDown = true;
     },
     stop: () => server.stop(),
   };
 }
 
-const NOTHING: Figures = { clusters: [], runs: [], cards: [], chats: [] };
+const EMPTY_GAUGES: ScrapeData = { clusters: [], runs: [], cards: [], chats: [] };
 
-/** People can reach it: one chat is enough, since a broken one must not take the requests of the other away. */
-async function readyPage({ store, chats }: Observable): Promise<Page> {
-  // Throws where the database can't be read.
+/**
+ * The service is ready if at least one chat is connected, so that an outage of one platform does not affect the other.
+ */
+async function readyPage({ store, chats }: MonitoredService): Promise<EndpointResponse> {
+  // Throws if the database cannot be read.
   await store.getMeta('installation');
   const lines = chats.map(({ platform, isUp }) => `${platform}: ${isUp() ? 'connected' : 'not connected'}\n`);
   return { status: chats.some(({ isUp }) => isUp()) ? 200 : 503, text: lines.join('') };
 }
 
-async function figuresOf({ store, clusters, chats }: Observable, ages: Ages): Promise<Figures> {
-  const scope = scopeOf(new Map(chats.map(({ platform }) => [platform, true])));
+async function collectGauges({ store, clusters, chats }: MonitoredService, ages: PendingAges): Promise<ScrapeData> {
+  const scope = getWatchScope(new Map(chats.map(({ platform }) => [platform, true])));
   const due = await store.dueCards(Number.MAX_SAFE_INTEGER);
   const waiting = (platform: Platform) => due.filter(({ address }) => address.platform === platform);
   return {
@@ -110,7 +112,7 @@ async function figuresOf({ store, clusters, chats }: Observable, ages: Ages): Pr
       clusters.map(async (cluster) => ({
         name: cluster.name,
         members: cluster.members.map(({ name }) => name),
-        watchEveryMs: periodOf(cluster, await findWatchSetting(store, cluster.name), scope),
+        watchEveryMs: getWatchPeriod(cluster, await findWatchSetting(store, cluster.name), scope),
       })),
     ),
     runs: store.countRuns(),
@@ -129,20 +131,23 @@ async function figuresOf({ store, clusters, chats }: Observable, ages: Ages): Pr
   };
 }
 
-interface Ages {
-  /** How long the oldest of them has been among those that wait, in ms. */
+interface PendingAges {
+  /** Returns how long the oldest of these cards has been pending, in ms. */
   oldest(platform: Platform, waiting: readonly string[]): number;
 }
 
-/** The store does not say since when a card is behind: it counts from the reading that found it so first. */
-function createAges(clock: Pick<Clock, 'monotonicMs'>): Ages {
-  const seen = new Map<Platform, ReadonlyMap<string, number>>();
+/**
+ * Tracks how long cards have been pending. The store does not record this, so the age counts from the first scrape that
+ * saw the card.
+ */
+function createPendingAges(clock: Pick<Clock, 'monotonicMs'>): PendingAges {
+  const firstSeenAt = new Map<Platform, ReadonlyMap<string, number>>();
   return {
     oldest(platform, waiting) {
       const now = clock.monotonicMs();
-      const before = seen.get(platform);
+      const before = firstSeenAt.get(platform);
       const since = new Map(waiting.map((id) => [id, before?.get(id) ?? now]));
-      seen.set(platform, since);
+      firstSeenAt.set(platform, since);
       return now - Math.min(now, ...since.values());
     },
   };

@@ -1,10 +1,13 @@
-/** `node:util` parseArgs as a result: an unknown or incomplete option is an answer with the nearest name, not a throw. */
+/**
+ * Wraps `parseArgs` from `node:util`. An unknown or incomplete option is returned as a problem with a suggestion
+ * instead of being thrown.
+ */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { findOption, readOptionWord } from '../app/parser/option-word.ts';
+import { findOption, parseOptionToken } from '../app/parser/option-word.ts';
 import { suggest } from '../app/parser/suggest.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { ARGUMENT_FAULTS } from '../messages/cli/arguments.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 
 export type OptionTypes = Readonly<Record<string, 'string' | 'boolean'>>;
 
@@ -27,9 +30,10 @@ export function parseOptions<const T extends OptionTypes>(
   );
   try {
     const parsed = parseArgs({ args: [...args], options, allowPositionals: true, strict: true });
-    // Web pages and word processors make one dash of two hyphens, and then the option would be a word.
+    // Web pages and word processors turn two hyphens into a dash, which would make an option look like a positional
+    // argument.
     const dashed = parsed.positionals.find((word) => findOption(Object.keys(types), { text: word, quoted: false }));
-    if (dashed !== undefined) return err(unknownOption(dashed, Object.keys(types), usage));
+    if (dashed !== undefined) return err(unknownOptionProblem(dashed, Object.keys(types), usage));
     const values = Object.fromEntries(
       Object.entries(types).map(([name, type]) => [
         name,
@@ -39,12 +43,12 @@ export function parseOptions<const T extends OptionTypes>(
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- parsed by these very types
     return ok({ values: values as OptionValues<T>, rest: parsed.positionals });
   } catch (error) {
-    return err(describe(error, args, Object.keys(types), usage));
+    return err(toProblem(error, args, Object.keys(types), usage));
   }
 }
 
-/** The same for a command that takes options alone: a word too many is told, not passed over. */
-export function parseOptionsAlone<const T extends OptionTypes>(
+/** Like `parseOptions`, but reports any positional argument as an error. */
+export function parseOptionsOnly<const T extends OptionTypes>(
   args: readonly string[],
   types: T,
   usage: string,
@@ -53,25 +57,25 @@ export function parseOptionsAlone<const T extends OptionTypes>(
   if (!parsed.ok) return parsed;
   const [extra] = parsed.value.rest;
   if (extra === undefined) return ok(parsed.value.values);
-  return err({ code: 'bad-argument', ...ARGUMENT_FAULTS.extra(usage.split(' ')[1], extra, usage) });
+  return err({ code: 'bad-argument', ...ARGUMENT_ERRORS.unexpectedArgument(usage.split(' ')[1], extra, usage) });
 }
 
-function describe(error: unknown, args: readonly string[], names: readonly string[], usage: string): Problem {
+function toProblem(error: unknown, args: readonly string[], names: readonly string[], usage: string): Problem {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (code === 'ERR_PARSE_ARGS_UNKNOWN_OPTION') {
-    // One hyphen begins letters, of which there are none.
+    // A single hyphen starts a short option, and the CLI defines none.
     const unknown = args.find(
       (arg) => /^-[^-]/.test(arg) || (arg.startsWith('--') && !names.includes(arg.slice(2).split('=')[0] ?? '')),
     );
-    return unknownOption(unknown ?? '', names, usage);
+    return unknownOptionProblem(unknown ?? '', names, usage);
   }
-  const said = error instanceof Error ? error.message : '';
-  const option = /^Option '(?:-\w, )?(--[a-z-]+)/.exec(said)?.[1];
-  const how = /does not take an argument/.test(said) ? 'too-much' : 'missing';
-  return { code: 'bad-argument', ...ARGUMENT_FAULTS.value(option, how, usage) };
+  const message = error instanceof Error ? error.message : '';
+  const option = /^Option '(?:-\w, )?(--[a-z-]+)/.exec(message)?.[1];
+  const how = /does not take an argument/.test(message) ? 'too-much' : 'missing';
+  return { code: 'bad-argument', ...ARGUMENT_ERRORS.value(option, how, usage) };
 }
 
-function unknownOption(typed: string, names: readonly string[], usage: string): Problem {
-  const near = suggest(readOptionWord(typed)?.name ?? '', names);
-  return { code: 'unknown-option', ...ARGUMENT_FAULTS.noOption(typed, near, usage) };
+function unknownOptionProblem(typed: string, names: readonly string[], usage: string): Problem {
+  const suggestion = suggest(parseOptionToken(typed)?.name ?? '', names);
+  return { code: 'unknown-option', ...ARGUMENT_ERRORS.unknownOption(typed, suggestion, usage) };
 }

@@ -1,69 +1,73 @@
-/** `lockstep register`: puts the commands into Discord, only when the definitions changed, and says what it did. */
+/**
+ * `lockstep register`: registers the slash commands with Discord if their definitions have changed, and prints the
+ * result.
+ */
 import { COMMANDS } from '../../commands/index.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
-import { goThrough } from '../adapters/chat-common/proxy.ts';
-import { visibleLine } from '../chat/visible.ts';
+import { installProxy } from '../adapters/chat-common/proxy.ts';
+import { toVisibleLine } from '../chat/visible.ts';
 import type { Tokens } from '../config/tokens.ts';
 import {
-  clearedWords,
-  correctThenWords,
-  noScope,
-  noToken,
-  ownScope,
-  registeredWords,
+  formatCommandsCleared,
+  formatFixThenRunHint,
+  formatInvalidClearScope,
+  formatNoDiscordToken,
+  formatCannotClearActiveScope,
+  formatRegistrationResult,
 } from '../messages/cli/discord.ts';
-import { complain, tell } from './complain.ts';
+import { reportUsageError, printStderr } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
-import { parseOptionsAlone } from './options.ts';
+import { parseOptionsOnly } from './options.ts';
 
 const USAGE = 'lockstep register [--clear global|SERVER-ID]';
 
 const SERVER_ID = /^\d{1,20}$/;
 
-/** 1 when Discord did not take them. */
+/** Returns exit code 1 if Discord rejects the request. */
 export async function registerCommand(args: readonly string[]): Promise<number> {
-  const parsed = parseOptionsAlone(args, { clear: 'string' } as const, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  const parsed = parseOptionsOnly(args, { clear: 'string' } as const, USAGE);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const opened = openWithoutClusters(undefined);
   if (!opened.ok) return opened.exitCode;
   const { discord, proxy } = opened.setup.config;
-  if (proxy !== null) goThrough(proxy);
+  if (proxy !== null) installProxy(proxy);
   const { clear } = parsed.value;
-  if (discord !== null) return clear === undefined ? registerIn(discord, {}) : clearIn(discord, clear, {});
-  return complain(noToken());
+  if (discord !== null)
+    return clear === undefined ? registerWithDiscord(discord, {}) : clearDiscordScope(discord, clear, {});
+  return reportUsageError(formatNoDiscordToken());
 }
 
-/** `rest` leads to another Discord in tests. */
-export async function registerIn(discord: NonNullable<Tokens['discord']>, rest: RestOptions): Promise<number> {
+/** Tests pass `rest` to use a fake Discord API. */
+export async function registerWithDiscord(discord: NonNullable<Tokens['discord']>, rest: RestOptions): Promise<number> {
   const { registerCommands } = await import('../adapters/discord/index.ts');
   const registered = await registerCommands({ ...discord, commands: COMMANDS, rest });
-  if (!registered.ok) return refused(registered.reason, 'lockstep register');
+  if (!registered.ok) return reportDiscordError(registered.reason, 'lockstep register');
   const { synced, twins } = registered.value;
-  process.stdout.write(`${registeredWords(synced, discord.guildId)}\n`);
+  process.stdout.write(`${formatRegistrationResult(synced, discord.guildId)}\n`);
   if (twins !== null) process.stdout.write(`${twins}\n`);
   return 0;
 }
 
-/** Takes the commands away where they stand beside the configured place; never from the configured place itself. */
-export async function clearIn(
+/** Removes duplicate command registrations from the given scope. Refuses to clear the configured scope. */
+export async function clearDiscordScope(
   discord: NonNullable<Tokens['discord']>,
   where: string,
   rest: RestOptions,
 ): Promise<number> {
   if (where !== 'global' && !SERVER_ID.test(where)) {
-    return complain(noScope(visibleLine(where).slice(0, 60), USAGE));
+    return reportUsageError(formatInvalidClearScope(toVisibleLine(where).slice(0, 60), USAGE));
   }
   const scope = where === 'global' ? null : where;
-  if (scope === discord.guildId) return complain(ownScope(scope));
+  if (scope === discord.guildId) return reportUsageError(formatCannotClearActiveScope(scope));
   const { clearCommands } = await import('../adapters/discord/index.ts');
   const cleared = await clearCommands({ ...discord, commands: COMMANDS, rest }, scope);
-  if (!cleared.ok) return refused(cleared.reason, `lockstep register --clear ${where}`);
-  process.stdout.write(`${clearedWords(scope, cleared.value)}\n`);
+  if (!cleared.ok) return reportDiscordError(cleared.reason, `lockstep register --clear ${where}`);
+  process.stdout.write(`${formatCommandsCleared(scope, cleared.value)}\n`);
   return 0;
 }
 
-function refused(reason: string, again: string): number {
-  tell(`lockstep: ${visibleLine(reason)}`);
-  tell(`Next: ${correctThenWords(again)}`);
+function reportDiscordError(reason: string, retryCommand: string): number {
+  printStderr(`lockstep: ${toVisibleLine(reason)}`);
+  printStderr(`Next: ${formatFixThenRunHint(retryCommand)}`);
   return 1;
 }

@@ -1,39 +1,39 @@
-/** `lockstep reload`: asks the running service to read its configuration anew, and says what became of it. */
-import { findHolder } from '../adapters/sqlite/directory-lock.ts';
+/** `lockstep reload`: asks the running service to reload its configuration, and prints the result. */
+import { findDirectoryOwner } from '../adapters/sqlite/directory-lock.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { visibleLine } from '../chat/visible.ts';
+import { toVisibleLine } from '../chat/visible.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { type ReloadFault, reloadFault } from '../messages/cli/service.ts';
-import { complain, tell, USAGE_EXIT } from './complain.ts';
+import { type ReloadError, formatReloadError } from '../messages/cli/service.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './complain.ts';
 import { openWithoutClusters } from './open.ts';
-import { parseOptionsAlone } from './options.ts';
-import { readReloadNote, type ReloadNote } from './reload-note.ts';
+import { parseOptionsOnly } from './options.ts';
+import { readReloadStatus, type ReloadStatus } from './reload-note.ts';
 
 const USAGE = 'lockstep reload [--data DIR]';
 
-/** 2 when the service did not take it. */
+/** Returns exit code 2 if the configuration was not reloaded. */
 export async function reloadCommand(args: readonly string[]): Promise<number> {
-  const parsed = parseOptionsAlone(args, { data: 'string' } as const, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  const parsed = parseOptionsOnly(args, { data: 'string' } as const, USAGE);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const opened = openWithoutClusters(parsed.value.data);
   if (!opened.ok) return opened.exitCode;
-  const answered = await askService(opened.setup.dataDir);
-  if (!answered.ok) return complain(reloadFault(opened.setup.dataDir, answered.error));
-  for (const line of answered.value.lines) {
-    if (answered.value.ok) process.stdout.write(`${visibleLine(line)}\n`);
-    else tell(visibleLine(line));
+  const result = await requestReload(opened.setup.dataDir);
+  if (!result.ok) return reportUsageError(formatReloadError(opened.setup.dataDir, result.error));
+  for (const line of result.value.lines) {
+    if (result.value.ok) process.stdout.write(`${toVisibleLine(line)}\n`);
+    else printStderr(toVisibleLine(line));
   }
-  return answered.value.ok ? 0 : USAGE_EXIT;
+  return result.value.ok ? 0 : USAGE_EXIT;
 }
 
-const PAUSE_MS = 100;
-const LIMIT_MS = 30_000;
+const POLL_INTERVAL_MS = 100;
+const RELOAD_TIMEOUT_MS = 30_000;
 
-async function askService(dataDir: string): Promise<Result<ReloadNote, ReloadFault>> {
-  const holder = findHolder(dataDir);
-  const before = readReloadNote(dataDir);
+async function requestReload(dataDir: string): Promise<Result<ReloadStatus, ReloadError>> {
+  const holder = findDirectoryOwner(dataDir);
+  const before = readReloadStatus(dataDir);
   if (holder === null) return err({ of: 'none' });
-  // To anything else the signal means that it shall end.
+  // Signal only a process that has written a reload status, because SIGHUP would terminate any other.
   if (before?.pid !== holder.pid) return err({ of: 'other', holder });
   try {
     process.kill(holder.pid, 'SIGHUP');
@@ -42,10 +42,10 @@ async function askService(dataDir: string): Promise<Result<ReloadNote, ReloadFau
     return err({ of: 'not-told', holder, error: code });
   }
   const timers = createTimers();
-  for (let waited = 0; waited < LIMIT_MS; waited += PAUSE_MS) {
-    await timers.sleep(PAUSE_MS);
-    const note = readReloadNote(dataDir);
-    if (note !== null && note.pid === holder.pid && note.count > before.count) return ok(note);
+  for (let waited = 0; waited < RELOAD_TIMEOUT_MS; waited += POLL_INTERVAL_MS) {
+    await timers.sleep(POLL_INTERVAL_MS);
+    const status = readReloadStatus(dataDir);
+    if (status !== null && status.pid === holder.pid && status.count > before.count) return ok(status);
   }
   return err({ of: 'silent', holder });
 }

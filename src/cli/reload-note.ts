@@ -1,33 +1,36 @@
-/** What became of the last reload, beside the data: the service writes it, and `lockstep reload` waits for it. */
+/**
+ * The result of the last reload, in a file in the data directory. The service writes it, and `lockstep reload` polls
+ * it.
+ */
 import { z } from 'zod';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const NOTE = z.object({
-  /** The service that reloads at SIGHUP. An older one would end. */
+const RELOAD_STATUS = z.object({
+  /** PID of the service, which shows that it handles SIGHUP. An older Lockstep version would exit on that signal. */
   pid: z.number(),
-  /** Reloads of this process so far. */
+  /** Number of reload attempts by this process. */
   count: z.number(),
   ok: z.boolean(),
   lines: z.array(z.string()).readonly(),
 });
-export type ReloadNote = z.infer<typeof NOTE>;
+export type ReloadStatus = z.infer<typeof RELOAD_STATUS>;
 
-export function writeReloadNote(dataDir: string, note: ReloadNote): void {
-  const path = pathIn(dataDir);
-  writeFileSync(`${path}.new`, `${JSON.stringify(note)}\n`, { mode: 0o600 });
+export function writeReloadStatus(dataDir: string, status: ReloadStatus): void {
+  const path = getStatusPath(dataDir);
+  writeFileSync(`${path}.new`, `${JSON.stringify(status)}\n`, { mode: 0o600 });
   renameSync(`${path}.new`, path);
 }
 
-/** Null where there is none that can be read. */
-export function readReloadNote(dataDir: string): ReloadNote | null {
+/** Returns null if the file is missing or invalid. */
+export function readReloadStatus(dataDir: string): ReloadStatus | null {
   try {
-    return NOTE.parse(JSON.parse(readFileSync(pathIn(dataDir), 'utf8')));
+    return RELOAD_STATUS.parse(JSON.parse(readFileSync(getStatusPath(dataDir), 'utf8')));
   } catch {
     return null;
   }
 }
 
-function pathIn(dataDir: string): string {
+function getStatusPath(dataDir: string): string {
   return join(dataDir, 'reload.json');
 }

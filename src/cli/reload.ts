@@ -1,55 +1,60 @@
 /**
- * Taking a changed configuration while the service runs. Owns that a bad one changes nothing, that a good one counts at once and as a
- * whole, and what of it has to wait for another start.
+ * Applies a changed configuration to the running service. An invalid configuration changes nothing, and a valid one is
+ * applied atomically. Settings that require a restart are reported.
  */
 import type { Config } from '../config/load.ts';
 import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { Result } from '../domain/common/result.ts';
-import { isAppointed, isAtWork } from '../domain/run/run.ts';
+import { isScheduled, isRunInProgress } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
-import { clusterInUse, type Later, notReloadedWords, reloadedLines } from '../messages/cli/service.ts';
-import { placeFiles } from './installation.ts';
+import {
+  formatRemovedClusterInUse,
+  type RestartOnlySetting,
+  formatReloadFailed,
+  formatReloaded,
+} from '../messages/cli/service.ts';
+import { expandBundledPaths } from './installation.ts';
 
-export interface ReloadParts {
-  /** Reads it anew, from where the service had it. */
+export interface ReloadInput {
+  /** Reads the configuration again from its original location. */
   readonly read: () => Result<Config, readonly ConfigProblem[]>;
-  /** What counts now. */
+  /** The configuration currently in effect. */
   readonly config: Config;
-  /** The list that every part of the service holds. */
+  /** The cluster list that all parts of the service share. It is updated in place. */
   readonly clusters: ClusterConfig[];
   readonly store: Pick<Store, 'findActiveRun'>;
 }
 
-/** `lines` are for whoever asked, and for the log. */
-export type Reloaded =
+/** `lines` is the output for the user who requested the reload, and for the log. */
+export type ReloadResult =
   | { readonly ok: true; readonly config: Config; readonly lines: readonly string[] }
   | { readonly ok: false; readonly lines: readonly string[] };
 
-export async function reload({ read, config, clusters, store }: ReloadParts): Promise<Reloaded> {
+export async function reload({ read, config, clusters, store }: ReloadInput): Promise<ReloadResult> {
   const loaded = read();
-  if (!loaded.ok) return refused(loaded.error);
+  if (!loaded.ok) return rejectReload(loaded.error);
   const next = loaded.value;
   const names = new Set(next.clusters.map(({ name }) => name));
-  const gone = clusters.filter(({ name }) => !names.has(name));
-  const problems = (await Promise.all(gone.map((cluster) => findWork(store, cluster, next)))).flat();
-  if (problems.length > 0) return refused(problems);
+  const removed = clusters.filter(({ name }) => !names.has(name));
+  const problems = (await Promise.all(removed.map((cluster) => findRemovalBlockers(store, cluster, next)))).flat();
+  if (problems.length > 0) return rejectReload(problems);
   clusters.splice(0, clusters.length, ...next.clusters);
-  const later = LATER.filter(({ of }) => JSON.stringify(of(next)) !== JSON.stringify(of(config))).map(
+  const needsRestart = RESTART_SETTINGS.filter(({ of }) => JSON.stringify(of(next)) !== JSON.stringify(of(config))).map(
     ({ what }) => what,
   );
   const lines = [
-    ...linesOf(next.warnings),
-    ...reloadedLines(
+    ...formatProblemLines(next.warnings),
+    ...formatReloaded(
       next.clusters.map(({ name }) => name),
-      later,
+      needsRestart,
     ),
   ];
   return { ok: true, config: next, lines };
 }
 
-/** What is opened once, at the start. */
-const LATER: readonly { readonly what: Later; readonly of: (config: Config) => unknown }[] = [
+/** Settings that are read only at startup, and therefore require a restart. */
+const RESTART_SETTINGS: readonly { readonly what: RestartOnlySetting; readonly of: (config: Config) => unknown }[] = [
   { what: 'slack', of: ({ slack }) => slack },
   { what: 'discord', of: ({ discord }) => discord },
   { what: 'data', of: ({ dataDir }) => dataDir },
@@ -58,24 +63,27 @@ const LATER: readonly { readonly what: Later; readonly of: (config: Config) => u
   { what: 'proxy', of: ({ proxy }) => proxy },
 ];
 
-/** Nobody could see or stop a run of a cluster that is configured no more. */
-async function findWork(
-  store: ReloadParts['store'],
+/**
+ * Returns an error if a cluster that is being removed has an active or scheduled run, which users could then neither
+ * see nor stop.
+ */
+async function findRemovalBlockers(
+  store: ReloadInput['store'],
   { name }: ClusterConfig,
   { clustersPath }: Config,
 ): Promise<readonly ConfigProblem[]> {
   const run = await store.findActiveRun(name);
-  if (run === null || !(isAtWork(run) || isAppointed(run))) return [];
+  if (run === null || !(isRunInProgress(run) || isScheduled(run))) return [];
   const file = clustersPath ?? 'clusters.yaml';
-  return [{ severity: 'error', file, line: null, where: `clusters.${name}`, ...clusterInUse(run) }];
+  return [{ severity: 'error', file, line: null, where: `clusters.${name}`, ...formatRemovedClusterInUse(run) }];
 }
 
-function refused(problems: readonly ConfigProblem[]): Reloaded {
-  return { ok: false, lines: [...linesOf(problems), notReloadedWords(false)] };
+function rejectReload(problems: readonly ConfigProblem[]): ReloadResult {
+  return { ok: false, lines: [...formatProblemLines(problems), formatReloadFailed(false)] };
 }
 
-function linesOf(problems: readonly ConfigProblem[]): readonly string[] {
-  return placeFiles(formatConfigProblems(problems))
+function formatProblemLines(problems: readonly ConfigProblem[]): readonly string[] {
+  return expandBundledPaths(formatConfigProblems(problems))
     .split('\n')
     .filter((line) => line !== '');
 }

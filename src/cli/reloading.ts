@@ -1,62 +1,62 @@
 /**
- * When the running service reloads: at each request, one after the other, and not before it runs. Owns what is told of it: standard
- * output, the note beside the data, the metrics.
+ * Queues reload requests and processes them one at a time once the service has started. Each result is reported on
+ * standard output, in the reload status file and in the metrics.
  */
 import type { Config } from '../config/load.ts';
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { Log } from '../ports/system.ts';
-import { notReloadedWords, scheduleCancelledWords } from '../messages/cli/service.ts';
-import { reload, type Reloaded, type ReloadParts } from './reload.ts';
-import { writeReloadNote } from './reload-note.ts';
+import { formatReloadFailed, formatScheduledRunCanceled } from '../messages/cli/service.ts';
+import { reload, type ReloadResult, type ReloadInput } from './reload.ts';
+import { writeReloadStatus } from './reload-note.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../domain/run/run.ts';
 
-export interface ReloadingOptions {
+export interface ReloadQueueOptions {
   readonly config: Config;
-  /** The list that every part of the service holds. */
+  /** The cluster list that all parts of the service share. It is updated in place. */
   readonly clusters: ClusterConfig[];
   readonly dataDir: string;
-  readonly read: ReloadParts['read'];
+  readonly read: ReloadInput['read'];
   readonly log: Log;
-  say(line: string): void;
-  /** Called with what counts from now on, or null when it was refused. */
+  print(line: string): void;
+  /** Called with the new configuration, or with null if it was rejected. */
   onReload(config: Config | null): void;
 }
 
-export interface Reloading {
+export interface ReloadQueue {
   request(): void;
-  /** From now on requests are answered; one that came before is answered now. */
+  /** Starts processing requests, including one that arrived before the service started. */
   begin(service: Pick<Service, 'lockstep' | 'reconfigured'>): void;
-  /** Resolves when what was asked for is done. */
+  /** Resolves when all queued reloads have finished. */
   idle(): Promise<void>;
 }
 
-export function createReloading(options: ReloadingOptions): Reloading {
+export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
   const { clusters, dataDir, read, log } = options;
   let { config } = options;
   let service: Pick<Service, 'lockstep' | 'reconfigured'> | null = null;
-  let isWanted = false;
+  let hasEarlyRequest = false;
   let count = 0;
   let queue: Promise<void> = Promise.resolve();
 
-  async function takeAfter(before: Promise<void>, running: NonNullable<typeof service>): Promise<void> {
-    await before;
+  async function reloadAfter(previous: Promise<void>, running: NonNullable<typeof service>): Promise<void> {
+    await previous;
     try {
-      const taken = await reload({ read, config, clusters, store: running.lockstep.store });
-      if (taken.ok) {
-        config = taken.config;
+      const result = await reload({ read, config, clusters, store: running.lockstep.store });
+      if (result.ok) {
+        config = result.config;
         running.reconfigured();
       }
-      options.onReload(taken.ok ? config : null);
-      const cancelled = taken.ok ? await reviewScheduled(running) : [];
-      tell({ ok: taken.ok, lines: [...taken.lines, ...cancelled.map(scheduleCancelledWords)] });
+      options.onReload(result.ok ? config : null);
+      const canceled = result.ok ? await reviewScheduled(running) : [];
+      report({ ok: result.ok, lines: [...result.lines, ...canceled.map(formatScheduledRunCanceled)] });
     } catch (cause) {
       log.error('the configuration could not be reloaded', {}, cause);
-      tell({ ok: false, lines: [notReloadedWords(true)] });
+      report({ ok: false, lines: [formatReloadFailed(true)] });
     }
   }
 
-  /** A failure here does not undo the reload. The runs are checked again before they start. */
+  /** A failure here does not undo the reload, because scheduled runs are checked again before they start. */
   function reviewScheduled({ lockstep }: NonNullable<typeof service>): Promise<readonly Run[]> {
     return lockstep.reviewScheduled().catch((cause: unknown) => {
       log.error('the scheduled runs could not be checked after a reload', {}, cause);
@@ -64,31 +64,31 @@ export function createReloading(options: ReloadingOptions): Reloading {
     });
   }
 
-  function tell({ ok, lines }: Pick<Reloaded, 'ok' | 'lines'>): void {
-    for (const line of lines) options.say(line);
+  function report({ ok, lines }: Pick<ReloadResult, 'ok' | 'lines'>): void {
+    for (const line of lines) options.print(line);
     count += 1;
-    note(ok, lines);
+    saveStatus(ok, lines);
   }
 
-  function note(ok: boolean, lines: readonly string[]): void {
+  function saveStatus(ok: boolean, lines: readonly string[]): void {
     try {
-      writeReloadNote(dataDir, { pid: process.pid, count, ok, lines });
+      writeReloadStatus(dataDir, { pid: process.pid, count, ok, lines });
     } catch (cause) {
       log.warn('what became of a reload could not be noted', { reason: String(cause) });
     }
   }
 
   function request(): void {
-    if (service === null) isWanted = true;
-    else queue = takeAfter(queue, service);
+    if (service === null) hasEarlyRequest = true;
+    else queue = reloadAfter(queue, service);
   }
 
   return {
     request,
     begin(running) {
       service = running;
-      note(true, []);
-      if (isWanted) request();
+      saveStatus(true, []);
+      if (hasEarlyRequest) request();
     },
     idle: () => queue,
   };

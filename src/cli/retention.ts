@@ -1,32 +1,33 @@
 /**
- * What the service does with its own records once they are older than `keep` says: entries, runs and incidents go into a file that can
- * still be read and proven, exports are removed, since each can be made again. Nothing goes of what is open.
+ * Applies the `keep` retention policy. Old entries, runs and incidents move to an archive file that can still be read
+ * and verified. Old exports are deleted, since they can be regenerated. Data of open incidents and runs is never
+ * removed.
  */
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
-import type { KeepPolicy } from '../config/clusters-schema.ts';
+import type { RetentionPolicy } from '../config/clusters-schema.ts';
 import { OPEN_STATES } from '../domain/run/run.ts';
 import type { Log } from '../ports/system.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
 
-export interface Keeping {
+export interface RetentionOptions {
   readonly store: Pick<SqliteStore, 'archive' | 'listIncidents' | 'listRuns' | 'dataDir'>;
-  readonly policy: KeepPolicy;
+  readonly policy: RetentionPolicy;
   readonly nowMs: number;
   readonly log: Pick<Log, 'info' | 'error'>;
 }
 
-/** About one archive a month. */
+/** Archiving starts once records are this far past their retention period, which yields about one archive per month. */
 const MONTH_MS = 30 * 86_400_000;
 
-export async function keep(keeping: Keeping): Promise<void> {
-  const { runsMs, exportsMs } = keeping.policy;
-  if (exportsMs !== null) await removeExports(keeping, keeping.nowMs - exportsMs);
-  if (runsMs !== null) await archive(keeping, keeping.nowMs - runsMs);
+export async function applyRetention(options: RetentionOptions): Promise<void> {
+  const { runsMs, exportsMs } = options.policy;
+  if (exportsMs !== null) await removeExports(options, options.nowMs - exportsMs);
+  if (runsMs !== null) await archiveOldRecords(options, options.nowMs - runsMs);
 }
 
-async function archive({ store, nowMs, log }: Keeping, before: number): Promise<void> {
+async function archiveOldRecords({ store, nowMs, log }: RetentionOptions, before: number): Promise<void> {
   for (let due = before - MONTH_MS; ; due = before) {
     const outcome = await store.archive({ before, due, now: nowMs });
     if (outcome.kind === 'broken') {
@@ -39,26 +40,26 @@ async function archive({ store, nowMs, log }: Keeping, before: number): Promise<
 
 const EXPORT = new RegExp(`^timeline-(.+?)(?:-\\d{8}-\\d{6})?\\.(?:${REPORT_FORMATS.join('|')})$`);
 
-async function removeExports({ store, log }: Keeping, before: number): Promise<void> {
-  const open = await openNames(store);
+async function removeExports({ store, log }: RetentionOptions, before: number): Promise<void> {
+  const open = await listOpenSubjects(store);
   const directory = join(store.dataDir, 'exports');
-  const gone = filesIn(directory).filter((file) => {
+  const expired = listFiles(directory).filter((file) => {
     const name = EXPORT.exec(file)?.[1];
     if (name === undefined || open.has(name) || (name === 'everything' && open.size > 0)) return false;
     return statSync(join(directory, file)).mtimeMs < before;
   });
-  for (const file of gone) rmSync(join(directory, file), { force: true });
-  if (gone.length > 0) log.info('old exports were removed', { count: gone.length });
+  for (const file of expired) rmSync(join(directory, file), { force: true });
+  if (expired.length > 0) log.info('old exports were removed', { count: expired.length });
 }
 
-/** Incidents and runs that are not over, and their clusters. */
-async function openNames(store: Keeping['store']): Promise<ReadonlySet<string>> {
+/** Returns the IDs of open incidents and runs, and the names of their clusters. */
+async function listOpenSubjects(store: RetentionOptions['store']): Promise<ReadonlySet<string>> {
   const incidents = await store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
   const runs = await store.listRuns({ states: OPEN_STATES });
   return new Set([...incidents, ...runs].flatMap(({ id, cluster }) => [id, cluster]));
 }
 
-function filesIn(directory: string): readonly string[] {
+function listFiles(directory: string): readonly string[] {
   try {
     return readdirSync(directory);
   } catch {

@@ -1,73 +1,77 @@
 /**
- * The service: one Lockstep with all configured chats. Owns the order of start and drain, what is said when a platform is not there,
- * and the work that comes with the clock. A platform that is down stops neither another one nor a run.
+ * The service: one Lockstep instance with all configured chats. It sequences startup and shutdown, reports platforms
+ * that are not connected and runs the periodic tasks. An outage of one platform affects neither the other platform nor
+ * any run.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { createReception } from '../adapters/console/server.ts';
+import { createConsoleServer } from '../adapters/console/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
-import { osUser } from '../adapters/system/os-user.ts';
+import { getOsUser } from '../adapters/system/os-user.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { createSurface } from '../app/inbound/create-chat-api.ts';
+import { createChatApi } from '../app/inbound/create-chat-api.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
-import type { ChatAdapter, Started, Surface } from '../app/inbound/chat-api.ts';
-import { tidyStaged } from '../app/staging/cleanup.ts';
-import { watchApprovals } from '../app/run/waiting.ts';
+import type { ChatAdapter, ChatStartResult, ChatApi } from '../app/inbound/chat-api.ts';
+import { cleanUpStagedFiles } from '../app/staging/cleanup.ts';
+import { processPendingApprovals } from '../app/run/waiting.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
-import { absentMessage } from '../chat/views/absent.ts';
+import { disconnectedMessage } from '../chat/views/absent.ts';
 import { platformName } from '../messages/cards/answers.ts';
-import { visibleLine } from '../chat/visible.ts';
+import { toVisibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
-import { KEEP_ALL, type KeepPolicy } from '../config/clusters-schema.ts';
+import { RETAIN_ALL, type RetentionPolicy } from '../config/clusters-schema.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
 import type { Run } from '../domain/run/run.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import type { Log, Timers } from '../ports/system.ts';
-import { chatWords } from '../messages/cli/service.ts';
-import { checkChats, loadChats, stopChats, type Access, type Endpoints } from './chats.ts';
-import { keep } from './retention.ts';
-import type { Observed } from './monitoring.ts';
+import { formatChatConnectionStatus } from '../messages/cli/service.ts';
+import { checkChats, loadChats, stopChats, type ChatAccess, type Endpoints } from './chats.ts';
+import { applyRetention } from './retention.ts';
+import type { MonitoringServer } from './monitoring.ts';
 import { CHATS } from '../domain/policy/person.ts';
 
 export interface ServiceOptions {
-  readonly config: Pick<Config, 'clusters' | 'agentSocket'> & Access;
+  readonly config: Pick<Config, 'clusters' | 'agentSocket'> & ChatAccess;
   readonly dataDir: string;
   readonly codeVersion: string;
   readonly command: string;
   readonly log: Log;
   readonly helpNotes: readonly string[];
   localChecks(store: SqliteStore): Promise<readonly DoctorCheck[]>;
-  /** How long its records are kept, as configured now; all of them when left out. */
-  keep?(): KeepPolicy;
-  /** A line for whoever started it. */
-  say(line: string): void;
-  /** Called each time the loop that comes with the clock went round, whatever became of its work. Never throws. */
-  onTurn?(store: SqliteStore): void;
-  /** Absent where nobody watches from outside. */
-  readonly observed?: Observed;
+  /** Returns the current retention policy. If omitted, all records are kept. */
+  keep?(): RetentionPolicy;
+  /** Prints a status line for the user who started the service. */
+  print(line: string): void;
+  /** Called after each iteration of the periodic loop, even if its work failed. Must not throw. */
+  onHeartbeat?(store: SqliteStore): void;
+  /** Absent if the health and metrics endpoints are disabled. */
+  readonly observed?: MonitoringServer;
   readonly endpoints?: Endpoints;
-  /** Around each chat, for tests that want to see what goes through it. */
-  readonly around?: (chat: ChatAdapter) => ChatAdapter;
+  /** Wraps each chat adapter, so that tests can observe its traffic. */
+  readonly wrapChat?: (chat: ChatAdapter) => ChatAdapter;
 }
 
 export interface Service {
   readonly lockstep: Lockstep;
-  /** Resolves when every platform is there or has said that it is not yet. */
-  readonly greeted: Promise<void>;
-  /** The runs that an earlier process left, once each has ended or paused. */
+  /** Resolves when every platform has either connected or reported that it is still trying. */
+  readonly chatsStarted: Promise<void>;
+  /** Resolves with the runs recovered from an earlier process, once each has ended or paused. */
   readonly reconciled: Promise<readonly Run[]>;
-  /** The list of clusters has another content. */
+  /** Notifies the service that the cluster list has changed. */
   reconfigured(): void;
-  /** An error that nobody caught: true when it is one chat's, which is connected anew. */
+  /** Offers an uncaught error to the chat adapters. Returns true if it came from one of them, which then reconnects. */
   crashed(error: unknown): boolean;
-  /** Nothing new is taken, runs finish their step, cards go out; then everything is closed. Idempotent. */
+  /**
+   * Stops accepting commands, lets runs finish their current step, delivers pending cards and closes everything.
+   * Idempotent.
+   */
   stop(): Promise<void>;
 }
 
-const EXPIRY_MS = 15_000;
-const STAGED_MS = 60_000;
+const APPROVAL_INTERVAL_MS = 15_000;
+const CLEANUP_INTERVAL_MS = 60_000;
 const DAY_MS = 24 * 3_600_000;
 
 export async function startService(options: ServiceOptions): Promise<Result<Service, Problem>> {
@@ -75,9 +79,9 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   const clock = createClock();
   const timers = createTimers();
   const loaded = await loadChats({ ...options, access: config, clusters: config.clusters, clock, timers });
-  const chats = loaded.map(options.around ?? ((chat) => chat));
+  const chats = loaded.map(options.wrapChat ?? ((chat) => chat));
   const { dataDir, codeVersion: version } = options;
-  const consoles = createReception({ dataDir, version, osUser: osUser(), ids: createIds(), log });
+  const consoles = createConsoleServer({ dataDir, version, osUser: getOsUser(), ids: createIds(), log });
   const opened = await createLockstep({
     ...options,
     ...config,
@@ -95,40 +99,40 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   const stopping = new AbortController();
   const reconciled = lockstep.reconcile();
   reconciled.catch((cause: unknown) => log.error('what an earlier process left could not be taken up', {}, cause));
-  const surface = createSurface(lockstep.deps, COMMANDS, lockstep.handle);
+  const api = createChatApi(lockstep.deps, COMMANDS, lockstep.handle);
   consoles.open({
     handle: lockstep.handle,
     settled: (run) => lockstep.deps.runs.settled(run),
     findRun: (run) => lockstep.store.findRun(run),
-    cardsOut: () => lockstep.outboxIdle('console'),
+    outboxIdle: () => lockstep.outboxIdle('console'),
     clusterNames: () => config.clusters.map(({ name }) => name),
   });
-  const greeted = greet(chats, surface, options);
+  const chatsStarted = startChats(chats, api, options);
   const watch = startWatch(lockstep.deps);
-  const time = { timers, log, signal: stopping.signal };
-  const loops = keepTime(lockstep, time, () => {
-    observed?.turned();
-    options.onTurn?.(lockstep.store);
+  const schedule = { timers, log, signal: stopping.signal };
+  const loops = runPeriodicTasks(lockstep, schedule, () => {
+    observed?.heartbeat();
+    options.onHeartbeat?.(lockstep.store);
   });
-  const keeping = every(
+  const retention = repeatEvery(
     DAY_MS,
-    () => keep({ store: lockstep.store, policy: options.keep?.() ?? KEEP_ALL, nowMs: clock.nowMs(), log }),
-    time,
+    () => applyRetention({ store: lockstep.store, policy: options.keep?.() ?? RETAIN_ALL, nowMs: clock.nowMs(), log }),
+    schedule,
   );
   let stopped: Promise<void> | null = null;
   return ok({
     lockstep,
-    greeted,
+    chatsStarted,
     reconciled,
     reconfigured: () => watch.reconfigured(),
     crashed: (error) => chats.some((chat) => chat.crashed?.(error) === true),
     stop() {
       stopped ??= (async () => {
         stopping.abort();
-        observed?.ends();
-        consoles.ends();
+        observed?.markShuttingDown();
+        consoles.stopAccepting();
         await Promise.all([watch.stop(), stopChats(chats, timers)]);
-        await Promise.all([loops, keeping.then(() => lockstep.stop())]);
+        await Promise.all([loops, retention.then(() => lockstep.stop())]);
         consoles.close();
       })();
       return stopped;
@@ -136,35 +140,38 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   });
 }
 
-interface Arrival {
+interface ChatStart {
   readonly chat: ChatAdapter;
-  readonly started: Started;
+  readonly started: ChatStartResult;
 }
 
-async function greet(chats: readonly ChatAdapter[], surface: Surface, options: ServiceOptions): Promise<void> {
-  const arrivals = await Promise.all(
-    chats.map(async (chat): Promise<Arrival> => {
-      const started = await chat.start(surface);
-      options.say(lineOf({ chat, started }));
+async function startChats(chats: readonly ChatAdapter[], api: ChatApi, options: ServiceOptions): Promise<void> {
+  const starts = await Promise.all(
+    chats.map(async (chat): Promise<ChatStart> => {
+      const started = await chat.start(api);
+      options.print(formatChatStart({ chat, started }));
       return { chat, started };
     }),
   );
-  for (const late of arrivals) {
-    if (late.started.kind === 'not-yet') await tellOthers(late, arrivals, options);
+  for (const late of starts) {
+    if (late.started.kind === 'not-yet') await announcePlatformOutage(late, starts, options);
   }
 }
 
-function lineOf({ chat, started }: Arrival): string {
+function formatChatStart({ chat, started }: ChatStart): string {
   const name = platformName(chat.platform);
   return started.kind === 'ready'
-    ? chatWords(name, { ...started, as: visibleLine(started.as) })
-    : chatWords(name, { ...started, reason: visibleLine(started.reason) });
+    ? formatChatConnectionStatus(name, { ...started, as: toVisibleLine(started.as) })
+    : formatChatConnectionStatus(name, { ...started, reason: toVisibleLine(started.reason) });
 }
 
-/** In the channels of the clusters that both platforms have: there somebody may be waiting on the other one. */
-async function tellOthers(
-  { chat: late, started }: Arrival,
-  all: readonly Arrival[],
+/**
+ * Announces a platform's outage on the connected platforms, in the channels of clusters that use both, because users
+ * there may be waiting for someone on the other platform.
+ */
+async function announcePlatformOutage(
+  { chat: late, started }: ChatStart,
+  all: readonly ChatStart[],
   options: ServiceOptions,
 ): Promise<void> {
   if (started.kind === 'ready') return;
@@ -177,34 +184,37 @@ async function tellOthers(
     if (other.kind !== 'ready' || platform === 'console') continue;
     const channels = new Set(shared.flatMap((cluster) => cluster.channels[platform] ?? []));
     for (const channel of channels) {
-      const message = absentMessage(late.platform, started.reason);
+      const message = disconnectedMessage(late.platform, started.reason);
       const address = { platform, channel, user: null, thread: null };
       await chat.post(address, { message, data: null }, createIds().messageId());
     }
   }
 }
 
-interface Time {
+interface Schedule {
   readonly timers: Timers;
   readonly log: Log;
   readonly signal: AbortSignal;
 }
 
-/** Approvals end when their time is over, also when nobody types; the timeline's head stands in the log once a day. */
-async function keepTime({ store, deps }: Lockstep, time: Time, onTurn: () => void): Promise<void> {
-  const tellHead = async (): Promise<void> => {
+/**
+ * Runs the periodic tasks: expires approval requests even if no command arrives, cleans up staged files and logs the
+ * timeline's head hash once a day.
+ */
+async function runPeriodicTasks({ store, deps }: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
+  const logTimelineHead = async (): Promise<void> => {
     const head = await store.timelineHead();
-    if (head !== null) time.log.info('the head of the timeline', { sequence: head.sequence, hash: head.hash });
+    if (head !== null) schedule.log.info('the head of the timeline', { sequence: head.sequence, hash: head.hash });
   };
-  const approvals = (): Promise<void> => watchApprovals(deps).finally(onTurn);
+  const approvals = (): Promise<void> => processPendingApprovals(deps).finally(onHeartbeat);
   await Promise.all([
-    every(EXPIRY_MS, approvals, time),
-    every(STAGED_MS, () => tidyStaged(deps), time),
-    every(DAY_MS, tellHead, time),
+    repeatEvery(APPROVAL_INTERVAL_MS, approvals, schedule),
+    repeatEvery(CLEANUP_INTERVAL_MS, () => cleanUpStagedFiles(deps), schedule),
+    repeatEvery(DAY_MS, logTimelineHead, schedule),
   ]);
 }
 
-async function every(ms: number, work: () => Promise<void>, { timers, log, signal }: Time): Promise<void> {
+async function repeatEvery(ms: number, work: () => Promise<void>, { timers, log, signal }: Schedule): Promise<void> {
   while (!signal.aborted) {
     try {
       await work();

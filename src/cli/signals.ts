@@ -1,22 +1,24 @@
-/** The process's signals as an abort signal: whoever works drains, then the process ends. */
+/** Converts process signals to an `AbortSignal` for graceful shutdown. */
 import { setMaxListeners } from 'node:events';
 import { isatty } from 'node:tty';
 
-interface Signals {
+interface SignalOptions {
   readonly interrupts: boolean;
-  /** Called at each SIGHUP that does not come from a terminal that was closed; without it every SIGHUP ends the process. */
+  /**
+   * Called on each SIGHUP, except one caused by closing the terminal. If absent, every SIGHUP shuts the process down.
+   */
   readonly onHangup?: () => void;
 }
 
-/** Fires once at SIGINT (where `interrupts`), SIGTERM or SIGHUP. A second signal ends the process at once. */
-export function onSignals({ interrupts, onHangup }: Signals): AbortSignal {
+/** Returns a signal that fires on SIGTERM, SIGHUP or, with `interrupts`, SIGINT. A second signal exits immediately. */
+export function createShutdownSignal({ interrupts, onHangup }: SignalOptions): AbortSignal {
   const controller = new AbortController();
   setMaxListeners(0, controller.signal);
   const hasTerminal = isatty(0);
   const signals = interrupts ? (['SIGINT', 'SIGTERM', 'SIGHUP'] as const) : (['SIGTERM', 'SIGHUP'] as const);
   for (const name of signals) {
     process.on(name, () => {
-      // A terminal that was closed is none any more.
+      // If the terminal was closed, standard input has stopped being a TTY.
       if (name === 'SIGHUP' && onHangup !== undefined && isatty(0) === hasTerminal) return onHangup();
       if (controller.signal.aborted) process.exit(130);
       controller.abort();

@@ -1,43 +1,50 @@
-/** `lockstep start`: the service. Connects to the chats whose tokens are configured; without any there is nobody to talk to. */
+/** `lockstep start`: runs the service and connects to each chat platform that has a token. At least one is required. */
 import { createClock } from '../adapters/system/clock.ts';
 import { createLog } from '../adapters/system/log.ts';
 import { createTimers } from '../adapters/system/timers.ts';
-import { visibleLine } from '../chat/visible.ts';
+import { toVisibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
-import { readSupervisor } from '../config/supervisor.ts';
+import { readSystemdSettings } from '../config/supervisor.ts';
 import type { ProblemCode } from '../domain/common/problem.ts';
 import type { Log } from '../ports/system.ts';
-import { endingWords, noChat, startingWords, strandedAdvice } from '../messages/cli/service.ts';
-import { complain, tell } from './complain.ts';
-import { helpNotes } from './help-notes.ts';
-import { localChecks } from './local-checks.ts';
+import {
+  formatShuttingDown,
+  formatNoChatConfigured,
+  formatServiceStarting,
+  formatOrphanedRunError,
+} from '../messages/cli/service.ts';
+import { reportUsageError, printStderr } from './complain.ts';
+import { buildHelpNotes } from './help-notes.ts';
+import { runLocalChecks } from './local-checks.ts';
 import { loadConfigured, openConfigured, type Setup } from './open.ts';
-import type { Observed } from './monitoring.ts';
-import { parseOptionsAlone } from './options.ts';
-import { createReloading } from './reloading.ts';
+import type { MonitoringServer } from './monitoring.ts';
+import { parseOptionsOnly } from './options.ts';
+import { createReloadQueue } from './reloading.ts';
 import { startService, type Service, type ServiceOptions } from './service.ts';
-import { onSignals } from './signals.ts';
-import { surviveStrayFailures } from './stray-failures.ts';
-import { createSupervised, type Supervised } from './supervised.ts';
+import { createShutdownSignal } from './signals.ts';
+import { installUncaughtErrorHandlers } from './stray-failures.ts';
+import { createSystemdStatus, type SystemdStatus } from './supervised.ts';
 import { readVersion } from './version.ts';
 import { hasChat } from '../config/tokens.ts';
 
 const USAGE = 'lockstep start [--config FILE] [--data DIR] [--wait]';
 
-/** What passes by itself: another process drains, a disk is made room on. */
-const PASSING: ReadonlySet<ProblemCode> = new Set(['data-in-use', 'data-busy', 'data-full']);
+/**
+ * Startup errors that can clear without a restart, when another process finishes shutting down or disk space is freed.
+ */
+const TRANSIENT_PROBLEMS: ReadonlySet<ProblemCode> = new Set(['data-in-use', 'data-busy', 'data-full']);
 
-/** Between two tries, in ms. */
+/** Delay between startup attempts with `--wait`. */
 const RETRY_MS = 5_000;
 
-/** 0 when it was told to end and drained; 1 when something in Lockstep itself went wrong. */
+/** Returns exit code 0 after a graceful shutdown, or 1 after an internal failure. */
 export async function startCommand(args: readonly string[]): Promise<number> {
-  const parsed = parseOptionsAlone(args, { config: 'string', data: 'string', wait: 'boolean' } as const, USAGE);
-  if (!parsed.ok) return complain(parsed.error);
+  const parsed = parseOptionsOnly(args, { config: 'string', data: 'string', wait: 'boolean' } as const, USAGE);
+  if (!parsed.ok) return reportUsageError(parsed.error);
   const opened = openConfigured(parsed.value);
   if (!opened.ok) return opened.exitCode;
   if (hasChat(opened.setup.config)) return serve(opened.setup, parsed.value);
-  return complain(noChat());
+  return reportUsageError(formatNoChatConfigured());
 }
 
 interface StartOptions {
@@ -46,35 +53,35 @@ interface StartOptions {
   readonly wait: boolean;
 }
 
-async function serve(setup: Setup, { wait, ...places }: StartOptions): Promise<number> {
+async function serve(setup: Setup, { wait, ...paths }: StartOptions): Promise<number> {
   const { config, dataDir } = setup;
   const log = createLog({ level: config.logLevel });
   for (const secret of config.secrets) log.registerSecret(secret);
-  // Every part of the service holds these two lists: a reload changes what is in them.
+  // All parts of the service share these two arrays, and a reload updates them in place.
   const clusters = [...config.clusters];
-  const notes = [...helpNotes(setup)];
+  const notes = [...buildHelpNotes(setup)];
   let latest = setup;
-  const reloading = createReloading({
+  const reloadQueue = createReloadQueue({
     config,
     clusters,
     dataDir,
-    read: () => loadConfigured(places),
+    read: () => loadConfigured(paths),
     log,
-    say,
+    print,
     onReload(next) {
-      observed?.reloaded(next !== null);
+      monitoring?.reloaded(next !== null);
       if (next === null) return;
       for (const secret of next.secrets) log.registerSecret(secret);
       latest = { ...setup, config: next };
-      notes.splice(0, notes.length, ...helpNotes(latest));
+      notes.splice(0, notes.length, ...buildHelpNotes(latest));
     },
   });
-  const stop = onSignals({ interrupts: true, onHangup: () => reloading.request() });
-  const supervised = createSupervised(readSupervisor(process.pid), log);
+  const stop = createShutdownSignal({ interrupts: true, onHangup: () => reloadQueue.request() });
+  const systemd = createSystemdStatus(readSystemdSettings(process.pid), log);
   let service: Service | null = null;
-  surviveStrayFailures(log, (error) => service?.crashed(error) === true);
-  say(startingWords({ version: readVersion(), clusters: config.clusters.map(({ name }) => name) }, dataDir));
-  const observed = await openObserved(config.metrics, log);
+  installUncaughtErrorHandlers(log, (error) => service?.crashed(error) === true);
+  print(formatServiceStarting({ version: readVersion(), clusters: config.clusters.map(({ name }) => name) }, dataDir));
+  const monitoring = await openMonitoring(config.metrics, log);
   const options: ServiceOptions = {
     config: { ...config, clusters },
     dataDir,
@@ -82,87 +89,96 @@ async function serve(setup: Setup, { wait, ...places }: StartOptions): Promise<n
     codeVersion: readVersion(),
     command: ['lockstep', ...process.argv.slice(2)].join(' '),
     helpNotes: notes,
-    localChecks: (store) => localChecks(latest, store),
+    localChecks: (store) => runLocalChecks(latest, store),
     keep: () => latest.config.keep,
-    say,
-    ...(observed === null ? {} : { observed }),
-    onTurn: (store) => void supervised.turned(store),
+    print,
+    ...(monitoring === null ? {} : { observed: monitoring }),
+    onHeartbeat: (store) => void systemd.heartbeat(store),
   };
-  const started = await (wait ? startWhenFree(options, supervised, stop) : startService(options));
+  const started = await (wait ? startWithRetry(options, systemd, stop) : startService(options));
   if (started === null) return 0;
-  if (!started.ok) return complain(started.error);
+  if (!started.ok) return reportUsageError(started.error);
   service = started.value;
-  reloading.begin(service);
-  supervised.ready();
-  return untilStopped(service, supervised, stop);
+  reloadQueue.begin(service);
+  systemd.ready();
+  return runUntilStopped(service, systemd, stop);
 }
 
-/** Loads the library that counts only where somebody reads what it counted. */
-async function openObserved(at: Config['metrics'], log: Log): Promise<Observed | null> {
-  if (at === null) return null;
-  const { observe } = await import('./monitoring.ts');
-  const observed = observe({ ...at, version: readVersion(), clock: createClock(), timers: createTimers(), log });
-  void sayWhere(observed, at.host);
-  return observed;
+/** Starts the health and metrics server if it is configured. The metrics library is loaded only in that case. */
+async function openMonitoring(address: Config['metrics'], log: Log): Promise<MonitoringServer | null> {
+  if (address === null) return null;
+  const { startMonitoringServer } = await import('./monitoring.ts');
+  const monitoring = startMonitoringServer({
+    ...address,
+    version: readVersion(),
+    clock: createClock(),
+    timers: createTimers(),
+    log,
+  });
+  void printMetricsUrl(monitoring, address.host);
+  return monitoring;
 }
 
-async function sayWhere({ listening }: Observed, host: string): Promise<void> {
+async function printMetricsUrl({ listening }: MonitoringServer, host: string): Promise<void> {
   const port = await listening;
-  if (port !== null) say(`Metrics: http://${host.includes(':') ? `[${host}]` : host}:${port}/metrics`);
+  if (port !== null) print(`Metrics: http://${host.includes(':') ? `[${host}]` : host}:${port}/metrics`);
 }
 
-/** For a supervisor that does not start it again after exit code 2. Null when it was told to end meanwhile. */
-async function startWhenFree(
+/**
+ * Retries startup while the error is transient, for supervisors that do not restart after exit code 2. Returns null if
+ * a shutdown is requested in the meantime.
+ */
+async function startWithRetry(
   options: ServiceOptions,
-  supervised: Supervised,
+  systemd: SystemdStatus,
   stop: AbortSignal,
 ): Promise<Awaited<ReturnType<typeof startService>> | null> {
   const timers = createTimers();
-  let told: string | null = null;
+  let lastReported: string | null = null;
   for (;;) {
     const started = await startService(options);
-    if (started.ok || !PASSING.has(started.error.code)) return started;
-    if (told !== started.error.text) tell(`lockstep: waiting: ${visibleLine(started.error.text)}`);
-    told = started.error.text;
-    supervised.waits(told);
+    if (started.ok || !TRANSIENT_PROBLEMS.has(started.error.code)) return started;
+    if (lastReported !== started.error.text) printStderr(`lockstep: waiting: ${toVisibleLine(started.error.text)}`);
+    lastReported = started.error.text;
+    systemd.waiting(lastReported);
     if ((await timers.sleep(RETRY_MS, stop)) === 'aborted') return null;
   }
 }
 
-async function untilStopped(service: Service, supervised: Supervised, stop: AbortSignal): Promise<number> {
+async function runUntilStopped(service: Service, systemd: SystemdStatus, stop: AbortSignal): Promise<number> {
   try {
-    const broken = await Promise.race([
-      aborted(stop).then(() => null),
-      failureOf(service.reconciled).then(strandedAdvice),
-      aborted(service.lockstep.stranded).then(() => strandedAdvice(null)),
+    const failure = await Promise.race([
+      waitForAbort(stop).then(() => null),
+      waitForRejection(service.reconciled).then(formatOrphanedRunError),
+      waitForAbort(service.lockstep.stranded).then(() => formatOrphanedRunError(null)),
     ]);
-    if (broken !== null) {
-      tell(`lockstep: ${broken.text}`);
-      tell(`Next: ${broken.next}`);
+    if (failure !== null) {
+      printStderr(`lockstep: ${failure.text}`);
+      printStderr(`Next: ${failure.next}`);
     }
-    say(endingWords());
-    return broken === null ? 0 : 1;
+    print(formatShuttingDown());
+    return failure === null ? 0 : 1;
   } finally {
-    await supervised.ends();
+    await systemd.stopping();
     await service.stop();
-    say('Ended.');
+    print('Ended.');
   }
 }
 
-/** Resolves only when it fails. */
-function failureOf(work: Promise<unknown>): Promise<string> {
+/** Resolves with the error message if `work` rejects, and never resolves otherwise. */
+function waitForRejection(work: Promise<unknown>): Promise<string> {
   return new Promise((resolve) => {
     work.catch((cause: unknown) => resolve(cause instanceof Error ? cause.message : String(cause)));
   });
 }
 
-function aborted(signal: AbortSignal): Promise<void> {
+function waitForAbort(signal: AbortSignal): Promise<void> {
   if (signal.aborted) return Promise.resolve();
   return new Promise((resolve) => {
     signal.addEventListener('abort', () => resolve(), { once: true });
   });
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }

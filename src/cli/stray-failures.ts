@@ -1,10 +1,11 @@
 /**
- * What a library forgot must not end the service, and with it a run. discord.js takes its listener off a socket that is still
- * connecting, so that a connection which fails a moment later is an uncaught error (@discordjs/ws, `WebSocketShard.destroy`).
+ * Keeps errors that libraries fail to handle from terminating the service and its runs. For example, discord.js removes
+ * its listener from a socket that is still connecting, so a later connection failure becomes an uncaught error
+ * (@discordjs/ws, `WebSocketShard.destroy`).
  */
 import type { Log } from '../ports/system.ts';
 
-/** What the kernel and getaddrinfo(3) say of a connection that failed. */
+/** Error codes from the kernel and getaddrinfo(3) for a failed connection. */
 const CONNECTION_CODES = new Set([
   'ECONNABORTED',
   'ECONNREFUSED',
@@ -18,10 +19,10 @@ const CONNECTION_CODES = new Set([
   'ETIMEDOUT',
 ]);
 
-/** What `ws` throws of a handshake that failed; those errors carry no code (ws, lib/websocket.js). */
+/** Messages of the handshake errors that `ws` throws, which have no error code (ws, lib/websocket.js). */
 const HANDSHAKE = /^(?:Unexpected server response: \d+|Opening handshake has timed out|WebSocket was closed before )/;
 
-/** A connection that failed, and nothing else: the state of the program is what it was. */
+/** Whether the error is only a failed connection, which leaves the program's state intact. */
 export function isConnectionFailure(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
@@ -29,21 +30,22 @@ export function isConnectionFailure(error: unknown): boolean {
 }
 
 /**
- * Logs a forgotten promise and a stray failed connection, and goes on. So it does where `isTaken`: a chat whose library failed is
- * connected anew by itself. Any other uncaught error is logged, where secrets are scrubbed, and ends the process with 1: what it left
- * half-done is taken up by the next one.
+ * Logs unhandled rejections and uncaught connection failures, and keeps running. The same applies if `handleChatError`
+ * returns true, because that chat adapter reconnects by itself. Any other uncaught error is logged with secrets
+ * redacted and exits with code 1, and the next process recovers the unfinished work.
  */
-export function surviveStrayFailures(
+export function installUncaughtErrorHandlers(
   log: Pick<Log, 'error' | 'warn'>,
-  isTaken: (error: unknown) => boolean = () => false,
+  handleChatError: (error: unknown) => boolean = () => false,
 ): void {
   process.on('unhandledRejection', (cause) => {
     log.error('a promise was rejected and nobody listened', {}, cause);
-    isTaken(cause);
+    handleChatError(cause);
   });
   process.on('uncaughtException', (error) => {
     if (isConnectionFailure(error)) return log.warn('a connection failed and nobody listened', { text: error.message });
-    if (isTaken(error)) return log.error('the library of a chat failed; that chat alone is connected anew', {}, error);
+    if (handleChatError(error))
+      return log.error('the library of a chat failed; that chat alone is connected anew', {}, error);
     log.error('an error that nobody expected; this process ends', {}, error);
     process.exit(1);
   });

@@ -1,53 +1,55 @@
 /**
- * What the service tells systemd of itself: that it is ready, that its loop still turns, what is under way (for whoever is about to
- * restart it), and that it ends. Says nothing where nobody supervises.
+ * Sends the service's state to systemd: readiness, watchdog pings, shutdown, and a status line that lists active runs
+ * for operators who are about to restart it. Does nothing without a supervisor.
  */
 import { createClock } from '../adapters/system/clock.ts';
-import { createSupervisorLine } from '../adapters/system/supervisor.ts';
-import { visibleLine } from '../chat/visible.ts';
-import type { Supervisor } from '../config/supervisor.ts';
+import { createSystemdNotifier } from '../adapters/system/supervisor.ts';
+import { toVisibleLine } from '../chat/visible.ts';
+import type { SystemdSettings } from '../config/supervisor.ts';
 import { OPEN_STATES } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
-import { endingStatus, underWayWords } from '../messages/cli/service.ts';
+import { formatShutdownStatus, formatActiveRuns } from '../messages/cli/service.ts';
 
-export interface Supervised {
-  /** Not ready yet, for a reason that passes by itself. */
-  waits(reason: string): void;
+export interface SystemdStatus {
+  /** Reports that startup is delayed by a transient problem. */
+  waiting(reason: string): void;
   ready(): void;
-  /** The service's loop went round once more. */
-  turned(store: Pick<Store, 'listRuns'>): Promise<void>;
-  /** Resolves when it was said. */
-  ends(): Promise<void>;
+  /** Pings the watchdog and updates the status line after an iteration of the service's loop. */
+  heartbeat(store: Pick<Store, 'listRuns'>): Promise<void>;
+  /** Reports the shutdown, and resolves once the notification has been sent. */
+  stopping(): Promise<void>;
 }
 
-/** So much more time for the start; the next try is far sooner. */
-const PATIENCE_US = 60_000_000;
+/**
+ * How much each failed attempt extends systemd's start timeout, in microseconds. The next attempt comes much sooner.
+ */
+const START_EXTENSION_US = 60_000_000;
 
-export function createSupervised(supervisor: Supervisor | null, log: Log): Supervised {
-  const line = supervisor === null ? null : createSupervisorLine({ ...supervisor, clock: createClock(), log });
-  let status = underWayWords([]);
-  let isEnding = false;
+export function createSystemdStatus(supervisor: SystemdSettings | null, log: Log): SystemdStatus {
+  const notifier = supervisor === null ? null : createSystemdNotifier({ ...supervisor, clock: createClock(), log });
+  let status = formatActiveRuns([]);
+  let isShuttingDown = false;
   return {
-    waits(reason) {
-      void line?.tell(`STATUS=Waiting: ${visibleLine(reason)}`, `EXTEND_TIMEOUT_USEC=${PATIENCE_US}`);
+    waiting(reason) {
+      void notifier?.send(`STATUS=Waiting: ${toVisibleLine(reason)}`, `EXTEND_TIMEOUT_USEC=${START_EXTENSION_US}`);
     },
     ready() {
-      void line?.tell('READY=1', `STATUS=${status}`);
+      void notifier?.send('READY=1', `STATUS=${status}`);
     },
-    async turned(store) {
-      if (line === null) return;
+    async heartbeat(store) {
+      if (notifier === null) return;
       try {
-        status = underWayWords(await store.listRuns({ states: OPEN_STATES }));
+        status = formatActiveRuns(await store.listRuns({ states: OPEN_STATES }));
       } catch {
-        // A disk that is full is not mended by another start: what it said last stays, and the loop turns.
+        // Keep the previous status and still ping the watchdog, because a restart would not fix a full disk.
       }
-      // To systemd a sign of life that comes now would begin the watch anew, and nobody would feed it.
-      if (!isEnding) await line.alive(status);
+      // A ping during shutdown would re-arm the systemd watchdog, and no further pings would follow.
+      if (!isShuttingDown) await notifier.heartbeat(status);
     },
-    async ends() {
-      isEnding = true;
-      await line?.tell('STOPPING=1', 'WATCHDOG_USEC=0', `STATUS=${endingStatus()}`);
+    async stopping() {
+      isShuttingDown = true;
+      await notifier?.send('STOPPING=1', 'WATCHDOG_USEC=0', `STATUS=${formatShutdownStatus()}`);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The version of this installation, out of its package.json. */
+/** Reads this installation's version from its package.json. */
 import { findInstallation } from './installation.ts';
 
 export function readVersion(): string {

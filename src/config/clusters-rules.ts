@@ -1,14 +1,15 @@
 /**
- * What a schema does not say of `clusters.yaml`: how its values go together, the files that they name, and warnings. Each rule looks at
- * the values that can be read, whatever is wrong beside them, so that all problems are told at once.
+ * Validates what the `clusters.yaml` schema cannot express: constraints between values, the referenced files, and
+ * warnings. Each rule checks whichever values are valid, regardless of other errors, so that all problems are reported
+ * at once.
  */
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/policy/person.ts';
-import { CLUSTER_FAULTS, type Second } from '../messages/configuration/clusters.ts';
-import { FILE_FAULTS } from '../messages/configuration/files.ts';
-import { emptyKey } from '../messages/configuration/yaml.ts';
+import { CLUSTER_CONFIG_ERRORS, type DuplicateMemberField } from '../messages/configuration/clusters.ts';
+import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
+import { formatEmptyKey } from '../messages/configuration/yaml.ts';
 import {
-  type Folders,
+  type BaseDirs,
   HOST,
   IDENTITY,
   MEMBER_NAME,
@@ -20,20 +21,20 @@ import {
 } from './clusters-schema.ts';
 import type { ConfigFiles } from './files.ts';
 import { findKeyProblem } from './key-file.ts';
-import { isOnePerson } from './values.ts';
-import { report, reportAbsence, warn, type Reading } from './yaml-document.ts';
+import { isIndividual } from './values.ts';
+import { reportError, reportMissing, reportWarning, type ParseContext } from './yaml-document.ts';
 import { type Field, findField } from './yaml-fields.ts';
-import { FLAG, valueOf, itemsOf } from './yaml-schema.ts';
+import { FLAG, tryParseField, parseValidItems } from './yaml-schema.ts';
 
-export interface Surroundings extends Folders {
+export interface HostContext extends BaseDirs {
   readonly files: ConfigFiles;
   /** SSH_AUTH_SOCK, or null. */
   readonly agentSocket: string | null;
 }
 
 /**
- * Keys of a cluster, and keys within them, that restrict or address somebody. With its lines commented out, such a key must not become
- * the opposite of what it said.
+ * Cluster keys, and their nested keys, that restrict access or name recipients. An empty value is an error, because
+ * commenting out the contents would silently apply a default that may mean the opposite.
  */
 const NEVER_EMPTY: Readonly<Record<string, readonly string[]>> = {
   channels: CHATS,
@@ -44,64 +45,73 @@ const NEVER_EMPTY: Readonly<Record<string, readonly string[]>> = {
   changeWindow: ['days', 'timezone'],
 };
 
-export function checkRules(reading: Reading, top: Field, around: Surroundings): void {
-  refuseEmpty(reading, top, ['people']);
-  checkPeople(reading, findField(top, 'people'));
-  const clusters = findField(top, 'clusters');
+export function checkRules(context: ParseContext, root: Field, hostContext: HostContext): void {
+  rejectEmptyKeys(context, root, ['people']);
+  checkPeople(context, findField(root, 'people'));
+  const clusters = findField(root, 'clusters');
   if (!(clusters?.value instanceof Map)) return;
-  if (clusters.keys.size === 0) report(reading, clusters.line, clusters.where, CLUSTER_FAULTS.none());
+  if (clusters.keys.size === 0) reportError(context, clusters.line, clusters.where, CLUSTER_CONFIG_ERRORS.none());
   for (const [name, cluster] of clusters.keys) {
-    if (!CLUSTER_NAME_PATTERN.test(name)) report(reading, cluster.line, cluster.where, CLUSTER_FAULTS.name(name));
-    refuseEmpty(reading, cluster, Object.keys(NEVER_EMPTY));
-    for (const [key, within] of Object.entries(NEVER_EMPTY)) refuseEmpty(reading, findField(cluster, key), within);
-    checkMembers(reading, findField(cluster, 'members'));
-    checkLogin(reading, findField(cluster, 'ssh'), around);
-    checkKnownHosts(reading, findField(cluster, 'ssh', 'knownHosts'), around);
-    warnOfEverybody(reading, cluster);
-    warnOfUnmentioned(reading, findField(cluster, 'notify'));
-    checkApprovers(reading, cluster);
-    checkDays(reading, findField(cluster, 'changeWindow'));
+    if (!CLUSTER_NAME_PATTERN.test(name))
+      reportError(context, cluster.line, cluster.where, CLUSTER_CONFIG_ERRORS.name(name));
+    rejectEmptyKeys(context, cluster, Object.keys(NEVER_EMPTY));
+    for (const [key, nestedKeys] of Object.entries(NEVER_EMPTY))
+      rejectEmptyKeys(context, findField(cluster, key), nestedKeys);
+    checkMembers(context, findField(cluster, 'members'));
+    checkLogin(context, findField(cluster, 'ssh'), hostContext);
+    checkKnownHosts(context, findField(cluster, 'ssh', 'knownHosts'), hostContext);
+    warnAboutWildcardRoles(context, cluster);
+    warnAboutExcessMentions(context, findField(cluster, 'notify'));
+    checkApprovers(context, cluster);
+    checkDays(context, findField(cluster, 'changeWindow'));
   }
 }
 
-function refuseEmpty(reading: Reading, field: Field | undefined, keys: readonly string[] | 'identities'): void {
+function rejectEmptyKeys(
+  context: ParseContext,
+  field: Field | undefined,
+  keys: readonly string[] | 'identities',
+): void {
   const isIdentity = keys === 'identities';
   for (const { key, line, where, hasComment } of field?.emptyKeys ?? []) {
-    if (isIdentity || keys.includes(key)) report(reading, line, where, emptyKey(key, { isIdentity, hasComment }));
+    if (isIdentity || keys.includes(key))
+      reportError(context, line, where, formatEmptyKey(key, { isIdentity, hasComment }));
   }
 }
 
-function checkPeople(reading: Reading, people: Field | undefined): void {
-  refuseEmpty(reading, people, 'identities');
+function checkPeople(context: ParseContext, people: Field | undefined): void {
+  rejectEmptyKeys(context, people, 'identities');
   const owners = new Map<string, string>();
   for (const [name, entry] of people?.keys ?? []) {
-    for (const principal of itemsOf(entry, IDENTITY)) {
+    for (const principal of parseValidItems(entry, IDENTITY)) {
       const owner = owners.get(principal);
-      if (owner !== undefined) report(reading, entry.line, entry.where, CLUSTER_FAULTS.identityTwice(principal, owner));
+      if (owner !== undefined)
+        reportError(context, entry.line, entry.where, CLUSTER_CONFIG_ERRORS.duplicateIdentity(principal, owner));
       owners.set(principal, name);
     }
   }
 }
 
-function checkMembers(reading: Reading, members: Field | undefined): void {
+function checkMembers(context: ParseContext, members: Field | undefined): void {
   if (!Array.isArray(members?.value)) return;
-  if (members.items.length === 0) report(reading, members.line, members.where, CLUSTER_FAULTS.noMember());
-  const seen = new Map<string, number>();
+  if (members.items.length === 0) reportError(context, members.line, members.where, CLUSTER_CONFIG_ERRORS.noMember());
+  const firstLines = new Map<string, number>();
   for (const member of members.items) {
-    warnOfSlips(reading, member);
-    for (const second of uniqueOf(member)) {
-      const before = seen.get(JSON.stringify(second));
-      if (before === undefined) seen.set(JSON.stringify(second), member.line);
-      else report(reading, member.line, member.where, CLUSTER_FAULTS.secondMember(second, before));
+    warnAboutLikelyTypos(context, member);
+    for (const uniqueValue of listUniqueValues(member)) {
+      const firstLine = firstLines.get(JSON.stringify(uniqueValue));
+      if (firstLine === undefined) firstLines.set(JSON.stringify(uniqueValue), member.line);
+      else
+        reportError(context, member.line, member.where, CLUSTER_CONFIG_ERRORS.duplicateMember(uniqueValue, firstLine));
     }
   }
 }
 
-/** What no second member may have. */
-function uniqueOf(member: Field): readonly Second[] {
-  const name = valueOf(findField(member, 'name'), MEMBER_NAME);
-  const host = valueOf(findField(member, 'host'), HOST);
-  const port = valueOf(findField(member, 'port'), PORT);
+/** Returns the values that must be unique among a cluster's members: the name, and the host with its port. */
+function listUniqueValues(member: Field): readonly DuplicateMemberField[] {
+  const name = tryParseField(findField(member, 'name'), MEMBER_NAME);
+  const host = tryParseField(findField(member, 'host'), HOST);
+  const port = tryParseField(findField(member, 'port'), PORT);
   if (name === undefined || host === undefined || port === undefined) return [];
   return [
     { of: 'name', name },
@@ -109,74 +119,82 @@ function uniqueOf(member: Field): readonly Second[] {
   ];
 }
 
-function warnOfSlips(reading: Reading, member: Field): void {
+function warnAboutLikelyTypos(context: ParseContext, member: Field): void {
   for (const [key, field] of member.keys) {
-    const name = key === 'name' ? (valueOf(field, MEMBER_NAME) ?? '') : '';
-    if (/\s/.test(name)) warn(reading, field.line, field.where, CLUSTER_FAULTS.blankInName(name));
-    const host = key === 'host' ? (valueOf(field, HOST) ?? '') : '';
-    if (/^\d+(?:\.\d+){0,2}$/.test(host)) warn(reading, field.line, field.where, CLUSTER_FAULTS.shortAddress(host));
+    const name = key === 'name' ? (tryParseField(field, MEMBER_NAME) ?? '') : '';
+    if (/\s/.test(name)) reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.whitespaceInName(name));
+    const host = key === 'host' ? (tryParseField(field, HOST) ?? '') : '';
+    if (/^\d+(?:\.\d+){0,2}$/.test(host))
+      reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.shortAddress(host));
   }
 }
 
-function checkLogin(reading: Reading, ssh: Field | undefined, around: Surroundings): void {
+function checkLogin(context: ParseContext, ssh: Field | undefined, hostContext: HostContext): void {
   if (!(ssh?.value instanceof Map)) return;
   const key = findField(ssh, 'key');
   const agent = findField(ssh, 'agent');
-  const usesAgent = agent !== undefined && valueOf(agent, FLAG) === true;
-  if (usesAgent && around.agentSocket === null) report(reading, agent.line, agent.where, FILE_FAULTS.noAgent());
+  const usesAgent = agent !== undefined && tryParseField(agent, FLAG) === true;
+  if (usesAgent && hostContext.agentSocket === null)
+    reportError(context, agent.line, agent.where, CONFIG_FILE_ERRORS.noAgent());
   if (key === undefined) {
-    if (!usesAgent) reportAbsence(reading, ssh.line, ssh.where, FILE_FAULTS.noLogin());
+    if (!usesAgent) reportMissing(context, ssh.line, ssh.where, CONFIG_FILE_ERRORS.noLogin());
     return;
   }
-  const path = valueOf(key, pathSchema(around));
-  const problem = path === undefined ? undefined : findKeyProblem(around.files, path);
-  if (problem !== undefined) report(reading, key.line, key.where, problem);
+  const path = tryParseField(key, pathSchema(hostContext));
+  const problem = path === undefined ? undefined : findKeyProblem(hostContext.files, path);
+  if (problem !== undefined) reportError(context, key.line, key.where, problem);
 }
 
-/** One that isn't there yet is a warning only: `lockstep trust` makes it. */
-function checkKnownHosts(reading: Reading, field: Field | undefined, around: Surroundings): void {
-  const path = valueOf(field, pathSchema(around));
+/**
+ * Checks that the known_hosts file is readable. A missing file is only a warning, because `lockstep trust` creates it.
+ */
+function checkKnownHosts(context: ParseContext, field: Field | undefined, hostContext: HostContext): void {
+  const path = tryParseField(field, pathSchema(hostContext));
   if (field === undefined || path === undefined) return;
-  const facts = around.files.look(path);
-  if (facts.kind === 'missing') {
-    warn(reading, field.line, field.where, FILE_FAULTS.noKnownHosts(path));
-  } else if (facts.kind === 'other' || !facts.readable) {
-    const why = facts.kind === 'other' ? facts.reason : 'not-ours';
-    report(reading, field.line, field.where, FILE_FAULTS.knownHosts(path, why));
+  const info = hostContext.files.inspect(path);
+  if (info.kind === 'missing') {
+    reportWarning(context, field.line, field.where, CONFIG_FILE_ERRORS.noKnownHosts(path));
+  } else if (info.kind === 'other' || !info.readable) {
+    const reason = info.kind === 'other' ? info.reason : 'not-ours';
+    reportError(context, field.line, field.where, CONFIG_FILE_ERRORS.knownHosts(path, reason));
   }
 }
 
-function warnOfEverybody(reading: Reading, cluster: Field): void {
-  const mayChange = [
+function warnAboutWildcardRoles(context: ParseContext, cluster: Field): void {
+  const privilegedRoles = [
     findField(cluster, 'roles', 'operators'),
     findField(cluster, 'roles', 'approvers'),
     findField(cluster, 'approvals', 'breakGlass'),
   ];
-  for (const field of mayChange.filter((one) => one !== undefined)) {
-    if (itemsOf(field, PRINCIPAL).includes('*')) warn(reading, field.line, field.where, CLUSTER_FAULTS.everybody());
+  for (const field of privilegedRoles.filter((one) => one !== undefined)) {
+    if (parseValidItems(field, PRINCIPAL).includes('*'))
+      reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.wildcardRole());
   }
 }
 
-function warnOfUnmentioned(reading: Reading, notify: Field | undefined): void {
-  const named = itemsOf(notify, PRINCIPAL);
-  const mentioned = new Set(limitMentions(named));
-  const rest = named.filter((principal) => !mentioned.has(principal));
-  if (notify === undefined || rest.length === 0) return;
-  warn(reading, notify.line, notify.where, CLUSTER_FAULTS.unmentioned(MAX_MENTIONS, rest));
+function warnAboutExcessMentions(context: ParseContext, notify: Field | undefined): void {
+  const principals = parseValidItems(notify, PRINCIPAL);
+  const mentioned = new Set(limitMentions(principals));
+  const unmentioned = principals.filter((principal) => !mentioned.has(principal));
+  if (notify === undefined || unmentioned.length === 0) return;
+  reportWarning(context, notify.line, notify.where, CLUSTER_CONFIG_ERRORS.tooManyMentions(MAX_MENTIONS, unmentioned));
 }
 
-/** People who are named one by one can be counted; a group or a role can't. */
-function checkApprovers(reading: Reading, cluster: Field): void {
+/**
+ * Checks that there are enough approvers for the required number of approvals. Skipped if an approver is a group or
+ * role, whose size is unknown.
+ */
+function checkApprovers(context: ParseContext, cluster: Field): void {
   const field = findField(cluster, 'approvals', 'required');
-  const required = valueOf(field, REQUIRED_APPROVALS);
-  const approvers = itemsOf(findField(cluster, 'roles', 'approvers'), PRINCIPAL);
-  if (field === undefined || required === undefined || !approvers.every(isOnePerson)) return;
+  const required = tryParseField(field, REQUIRED_APPROVALS);
+  const approvers = parseValidItems(findField(cluster, 'roles', 'approvers'), PRINCIPAL);
+  if (field === undefined || required === undefined || !approvers.every(isIndividual)) return;
   const { size } = new Set(approvers);
   if (size > 0 && size < required)
-    report(reading, field.line, field.where, CLUSTER_FAULTS.tooFewApprovers(required, size));
+    reportError(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.tooFewApprovers(required, size));
 }
 
-function checkDays(reading: Reading, window: Field | undefined): void {
-  if (window?.keys.has('days') !== true || itemsOf(findField(window, 'days'), WEEKDAY).length > 0) return;
-  report(reading, window.line, window.where, CLUSTER_FAULTS.noDay());
+function checkDays(context: ParseContext, window: Field | undefined): void {
+  if (window?.keys.has('days') !== true || parseValidItems(findField(window, 'days'), WEEKDAY).length > 0) return;
+  reportError(context, window.line, window.where, CLUSTER_CONFIG_ERRORS.noDay());
 }

@@ -1,4 +1,7 @@
-/** The format of `clusters.yaml`: every key with its type and its default. What concerns several values is in `clusters-rules.ts`. */
+/**
+ * Schema of `clusters.yaml`: every key with its type and default. Constraints that span several values are in
+ * `clusters-rules.ts`.
+ */
 import { z } from 'zod';
 import { err } from '../domain/common/result.ts';
 import type {
@@ -10,12 +13,12 @@ import type {
   Roles,
   SshSettings,
 } from '../domain/observation/cluster.ts';
-import { VALUE_FAULTS } from '../messages/configuration/values.ts';
+import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import {
-  checkJump,
+  validateJump,
   parseBoundedDuration,
-  parseCalled,
+  parseMentionTarget,
   parseDiscordChannel,
   parseHost,
   parseIdentity,
@@ -30,20 +33,20 @@ import {
 } from './values.ts';
 import { FLAG, integer, orDefaults, section, TEXT, textAs } from './yaml-schema.ts';
 
-/** What the paths in the file are relative to. */
-export interface Folders {
+/** The directories against which paths in the file are resolved. */
+export interface BaseDirs {
   readonly home: string;
-  /** Folder of clusters.yaml. */
+  /** Directory that contains clusters.yaml. */
   readonly base: string;
 }
 
-/** How long Lockstep keeps its own records, in ms; null keeps all of them. */
-export interface KeepPolicy {
+/** How long Lockstep retains its own records, in ms. Null retains them indefinitely. */
+export interface RetentionPolicy {
   readonly runsMs: number | null;
   readonly exportsMs: number | null;
 }
 
-export const KEEP_ALL: KeepPolicy = { runsMs: null, exportsMs: null };
+export const RETAIN_ALL: RetentionPolicy = { runsMs: null, exportsMs: null };
 
 export const MEMBER_NAME = textAs(parseMemberName);
 export const HOST = textAs(parseHost);
@@ -53,12 +56,12 @@ export const IDENTITY = textAs(parseIdentity);
 export const WEEKDAY = textAs(parseWeekday);
 export const SLACK_CHANNEL = textAs(parseSlackChannel);
 export const DISCORD_CHANNEL = textAs(parseDiscordChannel);
-export const CONSOLE_COUNTS = FLAG.default(true);
+export const CONSOLE_APPROVALS = FLAG.default(true);
 export const REQUIRED_APPROVALS = integer(1, 10).default(1);
 
 const MEMBER: z.ZodType<Member> = section({ name: MEMBER_NAME, host: HOST, port: PORT });
 
-/** Without roles everybody may look and nobody may change. */
+/** By default, everyone has read access and no one can make changes. */
 const ROLES: z.ZodType<Roles> = section({
   viewers: z.array(PRINCIPAL).default(['*']),
   operators: z.array(PRINCIPAL).default([]),
@@ -68,8 +71,8 @@ const ROLES: z.ZodType<Roles> = section({
 const APPROVALS: z.ZodType<ApprovalPolicy> = section({
   required: REQUIRED_APPROVALS,
   allowRequester: FLAG.default(false),
-  expires: spanMs('1m', '7d').default(15 * 60_000),
-  console: CONSOLE_COUNTS,
+  expires: durationSchema('1m', '7d').default(15 * 60_000),
+  console: CONSOLE_APPROVALS,
   breakGlass: z.array(PRINCIPAL).default([]),
 }).transform(({ expires, ...rest }) => ({ ...rest, expiresMs: expires }));
 
@@ -82,7 +85,7 @@ const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
 
 const BACKUPS: z.ZodType<BackupPolicy> = section({
   keep: integer(1, 1000).default(5),
-  olderThan: spanMs('1d', '3650d').default(30 * 86_400_000),
+  olderThan: durationSchema('1d', '3650d').default(30 * 86_400_000),
 }).transform(({ keep, olderThan }) => ({ keep, olderThanMs: olderThan }));
 
 const CHANNELS: z.ZodType<ClusterConfig['channels']> = section({
@@ -90,21 +93,21 @@ const CHANNELS: z.ZodType<ClusterConfig['channels']> = section({
   discord: orNull(DISCORD_CHANNEL),
 });
 
-const KEEP: z.ZodType<KeepPolicy> = section({
-  // What the watch and "status --since" look back on stays.
-  runs: orNull(spanMs('30d', '3650d')),
-  exports: orNull(spanMs('1d', '3650d')),
+const RETENTION: z.ZodType<RetentionPolicy> = section({
+  // The minimum retention preserves the history that monitoring and `status --since` rely on.
+  runs: orNull(durationSchema('30d', '3650d')),
+  exports: orNull(durationSchema('1d', '3650d')),
 }).transform(({ runs, exports }) => ({ runsMs: runs, exportsMs: exports }));
 
-function sshSchema(folders: Folders): z.ZodType<SshSettings> {
+function sshSchema(dirs: BaseDirs): z.ZodType<SshSettings> {
   return section({
     user: textAs(parseUser),
-    knownHosts: pathSchema(folders),
-    key: orNull(pathSchema(folders)),
+    knownHosts: pathSchema(dirs),
+    key: orNull(pathSchema(dirs)),
     agent: FLAG.default(false),
     sudo: FLAG.default(false),
-    jump: orNull(textAs(checkJump)),
-    timeout: spanMs('1s', '5m').default(10_000),
+    jump: orNull(textAs(validateJump)),
+    timeout: durationSchema('1s', '5m').default(10_000),
   }).transform(({ knownHosts, key, timeout, ...rest }) => ({
     ...rest,
     knownHostsPath: knownHosts,
@@ -115,46 +118,49 @@ function sshSchema(folders: Folders): z.ZodType<SshSettings> {
 
 type ClusterEntry = Omit<ClusterConfig, 'name' | 'people'>;
 
-function clusterSchema(folders: Folders): z.ZodType<ClusterEntry> {
+function clusterSchema(dirs: BaseDirs): z.ZodType<ClusterEntry> {
   return section({
     members: z.array(MEMBER),
-    ssh: sshSchema(folders),
+    ssh: sshSchema(dirs),
     description: orNull(TEXT),
     channels: orDefaults(CHANNELS),
-    notify: z.array(textAs(parseCalled)).exactOptional(),
+    notify: z.array(textAs(parseMentionTarget)).exactOptional(),
     roles: orDefaults(ROLES),
     guests: FLAG.exactOptional(),
     approvals: orDefaults(APPROVALS),
     changeWindow: orNull(CHANGE_WINDOW),
     backups: orDefaults(BACKUPS),
-    watch: orNull(section({ every: spanMs('10s', '1d') })),
+    watch: orNull(section({ every: durationSchema('10s', '1d') })),
   }).transform(({ watch, ...rest }) => ({ ...rest, watchEveryMs: watch?.every ?? null }));
 }
 
-interface Sections {
+interface ClustersFileSections {
   readonly clusters: ReadonlyMap<string, ClusterEntry>;
-  /** Which identities are one human, so that nobody approves their own plan from another platform. */
+  /**
+   * Groups the identities that belong to one person, so that a requester cannot approve their own plan from another
+   * platform.
+   */
   readonly people: ReadonlyMap<string, readonly string[]>;
-  readonly keep: KeepPolicy;
+  readonly keep: RetentionPolicy;
 }
 
-export function fileSchema(folders: Folders): z.ZodType<Sections> {
+export function clustersFileSchema(dirs: BaseDirs): z.ZodType<ClustersFileSections> {
   return section({
-    clusters: z.map(z.string(), clusterSchema(folders)),
+    clusters: z.map(z.string(), clusterSchema(dirs)),
     people: orDefaults(z.map(z.string(), z.array(IDENTITY))),
-    keep: orDefaults(KEEP),
+    keep: orDefaults(RETENTION),
   });
 }
 
-export function pathSchema({ base, home }: Folders): z.ZodType<string> {
+export function pathSchema({ base, home }: BaseDirs): z.ZodType<string> {
   return textAs((text) => {
     const path = expandPath(text, base, home);
-    return path.ok ? path : err(VALUE_FAULTS.path(text, path.error));
+    return path.ok ? path : err(CONFIG_VALUE_ERRORS.path(text, path.error));
   });
 }
 
-function spanMs(least: string, most: string): z.ZodType<number> {
-  return textAs((text) => parseBoundedDuration(text, { least, most }));
+function durationSchema(min: string, max: string): z.ZodType<number> {
+  return textAs((text) => parseBoundedDuration(text, { least: min, most: max }));
 }
 
 function orNull<Value>(schema: z.ZodType<Value>): z.ZodType<Value | null> {

@@ -1,102 +1,115 @@
-/** What configuration asks of the file system, as values: reading a text, and who may read or write a file. Never throws. */
+/**
+ * File system access for loading the configuration: reading text files and checking who can read or write them,
+ * including through group membership. Errors are returned as values, never thrown.
+ */
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { membersOf } from './group-members.ts';
-import { readTextFile, type TextFile } from '../domain/common/text-file.ts';
+import { listGroupMembers } from './group-members.ts';
+import { decodeTextFile, type TextFile } from '../domain/common/text-file.ts';
 
-type FileRead =
+type FileReadResult =
   | ({ readonly kind: 'text' } & TextFile)
   | { readonly kind: 'missing' }
-  /** `no-regular-file`, `too-large`, or the code of the system. */
+  /** `reason` is `no-regular-file`, `too-large` or a system error code. */
   | { readonly kind: 'unreadable'; readonly reason: string };
 
-type FileFacts =
+type FileInfo =
   | {
       readonly kind: 'file';
       readonly mode: number;
       readonly readable: boolean;
-      /** It belongs to the user who runs Lockstep. */
+      /** Whether the user running Lockstep owns the file. */
       readonly own: boolean;
-      /** On a file system that is mounted read-only, where a mode can't be changed. */
+      /** Whether the file is on a read-only file system, where its mode cannot be changed. */
       readonly fixed: boolean;
     }
   | { readonly kind: 'missing' }
   | { readonly kind: 'other'; readonly reason: string };
 
-export interface WriteFacts {
+export interface WriteAccess {
   readonly everybody: boolean;
-  /** Name or number of the group. */
+  /** Name or numeric ID of the file's group. */
   readonly group: string;
-  /** Who may write by that group: besides root, the owner and the user who runs Lockstep. Null where nobody knows. */
+  /**
+   * Users with write access through the group, other than root, the owner and the user running Lockstep. Null if the
+   * group's members are unknown.
+   */
   readonly people: readonly string[] | null;
 }
 
 export interface ConfigFiles {
-  read(path: string): FileRead;
-  look(path: string): FileFacts;
-  /** Of a file or a folder; null where there is none, or where nobody can write at all. */
-  writers(path: string): WriteFacts | null;
+  read(path: string): FileReadResult;
+  inspect(path: string): FileInfo;
+  /**
+   * Returns who else can write to a file or directory. Null if the path does not exist or only its owner can modify it.
+   */
+  writers(path: string): WriteAccess | null;
 }
 
-/** Far above any real configuration; a device or a log by mistake is not read to its end. */
-const LARGEST_BYTES = 1_048_576;
+/**
+ * Far larger than any real configuration file. Prevents reading a large file, such as a log, that was named by mistake.
+ */
+const MAX_FILE_BYTES = 1_048_576;
 
 export const nodeFiles: ConfigFiles = {
   read(path) {
     try {
-      const facts = statSync(path);
-      if (!facts.isFile()) return { kind: 'unreadable', reason: 'no-regular-file' };
-      if (facts.size > LARGEST_BYTES) return { kind: 'unreadable', reason: 'too-large' };
-      return { kind: 'text', ...readTextFile(readFileSync(path)) };
+      const stats = statSync(path);
+      if (!stats.isFile()) return { kind: 'unreadable', reason: 'no-regular-file' };
+      if (stats.size > MAX_FILE_BYTES) return { kind: 'unreadable', reason: 'too-large' };
+      return { kind: 'text', ...decodeTextFile(readFileSync(path)) };
     } catch (error) {
-      return isMissing(error) ? { kind: 'missing' } : { kind: 'unreadable', reason: codeOf(error) };
+      return isMissing(error) ? { kind: 'missing' } : { kind: 'unreadable', reason: getErrorCode(error) };
     }
   },
-  look(path) {
+  inspect(path) {
     try {
-      const facts = statSync(path);
-      if (!facts.isFile()) return { kind: 'other', reason: 'no-regular-file' };
-      const own = facts.uid === process.getuid?.();
-      return { kind: 'file', mode: facts.mode & 0o777, readable: isReadable(path), own, fixed: isReadOnly(path) };
+      const stats = statSync(path);
+      if (!stats.isFile()) return { kind: 'other', reason: 'no-regular-file' };
+      const own = stats.uid === process.getuid?.();
+      return { kind: 'file', mode: stats.mode & 0o777, readable: isReadable(path), own, fixed: isReadOnly(path) };
     } catch (error) {
-      return isMissing(error) ? { kind: 'missing' } : { kind: 'other', reason: codeOf(error) };
+      return isMissing(error) ? { kind: 'missing' } : { kind: 'other', reason: getErrorCode(error) };
     }
   },
   writers(path) {
     try {
-      return writersOf(path);
+      return readWriteAccess(path);
     } catch {
       return null;
     }
   },
 };
 
-/** In a folder with this bit only the owner of a file may replace it: /tmp. */
+/** The sticky bit. In such a directory, for example /tmp, only a file's owner can replace the file. */
 const STICKY = 0o1000;
 
-function writersOf(path: string): WriteFacts | null {
-  const facts = statSync(path);
-  const { mode, uid: owner, gid } = facts;
-  const isSafe = (mode & 0o022) === 0 || (facts.isDirectory() && (mode & STICKY) !== 0);
+function readWriteAccess(path: string): WriteAccess | null {
+  const stats = statSync(path);
+  const { mode, uid: owner, gid } = stats;
+  const isSafe = (mode & 0o022) === 0 || (stats.isDirectory() && (mode & STICKY) !== 0);
   if (isSafe || isReadOnly(path)) return null;
   const everybody = (mode & 0o002) !== 0;
   if ((mode & 0o020) === 0) return { everybody, group: String(gid), people: [] };
-  const tables = { passwd: accountsText('passwd'), group: accountsText('group') };
-  const { name, people } = membersOf(tables, { gid, owner, self: userInfo().username });
+  const tables = { passwd: readAccountFile('passwd'), group: readAccountFile('group') };
+  const { name, people } = listGroupMembers(tables, { gid, owner, self: userInfo().username });
   return { everybody, group: name, people };
 }
 
-/** A mounted configuration often has mode 0777 and can't be written all the same. */
+/**
+ * Whether the path is on a read-only file system. Mounted configuration often has mode 0777 but still cannot be
+ * written.
+ */
 function isReadOnly(path: string): boolean {
   try {
     accessSync(path, constants.W_OK);
     return false;
   } catch (error) {
-    return codeOf(error) === 'EROFS';
+    return getErrorCode(error) === 'EROFS';
   }
 }
 
-function accountsText(name: 'passwd' | 'group'): string {
+function readAccountFile(name: 'passwd' | 'group'): string {
   try {
     return readFileSync(`/etc/${name}`, 'utf8');
   } catch {
@@ -114,9 +127,9 @@ function isReadable(path: string): boolean {
 }
 
 function isMissing(error: unknown): boolean {
-  return codeOf(error) === 'ENOENT';
+  return getErrorCode(error) === 'ENOENT';
 }
 
-function codeOf(error: unknown): string {
+function getErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }

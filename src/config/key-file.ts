@@ -1,31 +1,35 @@
 /**
- * The private key of a cluster, looked at before anything connects: there, readable by us alone, a private key, without a
- * passphrase that nobody could type. Reads the beginning of the file's text and keeps none of it.
+ * Validates a cluster's SSH key before any connection is made. The file must exist, be readable by Lockstep but not by
+ * others, and contain a private key without a passphrase. The key's contents are not retained.
  */
-import type { Advice } from '../messages/advice.ts';
-import { FILE_FAULTS } from '../messages/configuration/files.ts';
+import type { Hint } from '../messages/advice.ts';
+import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 
-export function findKeyProblem(files: ConfigFiles, path: string): Advice | undefined {
-  const facts = files.look(path);
-  if (facts.kind === 'missing') return FILE_FAULTS.noKey(path);
-  if (facts.kind === 'other') return FILE_FAULTS.keyUnreadable(path, facts.reason);
-  if (!facts.readable) return FILE_FAULTS.keyNotOurs(path);
-  // Kubernetes hands a secret over as root's file that the pod's group may read.
-  if ((facts.mode & (facts.own ? 0o077 : 0o007)) !== 0) return FILE_FAULTS.keyOpen(path, facts.mode);
-  const read = files.read(path);
-  return read.kind === 'text' ? findContentProblem(path, read.text) : undefined;
+export function findKeyProblem(files: ConfigFiles, path: string): Hint | undefined {
+  const info = files.inspect(path);
+  if (info.kind === 'missing') return CONFIG_FILE_ERRORS.noKey(path);
+  if (info.kind === 'other') return CONFIG_FILE_ERRORS.keyUnreadable(path, info.reason);
+  if (!info.readable) return CONFIG_FILE_ERRORS.keyPermissionDenied(path);
+  // Allow group access to another user's file: Kubernetes mounts a secret as a root-owned file that the pod's group can
+  // read.
+  if ((info.mode & (info.own ? 0o077 : 0o007)) !== 0) return CONFIG_FILE_ERRORS.keyExposed(path, info.mode);
+  const content = files.read(path);
+  return content.kind === 'text' ? findContentProblem(path, content.text) : undefined;
 }
 
-function findContentProblem(path: string, text: string): Advice | undefined {
-  if (/^(?:ssh-|ecdsa-|sk-)/.test(text)) return FILE_FAULTS.keyPublic(path);
+function findContentProblem(path: string, text: string): Hint | undefined {
+  if (/^(?:ssh-|ecdsa-|sk-)/.test(text)) return CONFIG_FILE_ERRORS.keyPublic(path);
   if (!/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/m.test(text) && !text.startsWith('PuTTY-User-Key-File')) {
-    return FILE_FAULTS.keyNone(path);
+    return CONFIG_FILE_ERRORS.notAPrivateKey(path);
   }
-  return isEncrypted(text) ? FILE_FAULTS.keyLocked(path) : undefined;
+  return isEncrypted(text) ? CONFIG_FILE_ERRORS.keyHasPassphrase(path) : undefined;
 }
 
-/** PEM says so in a header; OpenSSH's own format names its cipher first (PROTOCOL.key of OpenSSH). */
+/**
+ * Whether the key has a passphrase. PEM declares this in a header; the OpenSSH format starts with the cipher name (see
+ * OpenSSH's PROTOCOL.key).
+ */
 function isEncrypted(text: string): boolean {
   if (/^Proc-Type: 4,ENCRYPTED/m.test(text) || text.includes('BEGIN ENCRYPTED PRIVATE KEY')) return true;
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([A-Za-z0-9+/=\s]+)/.exec(text)?.[1];

@@ -1,6 +1,7 @@
 /**
- * The whole configuration in one pass: environment, `.env`, `clusters.yaml`, each problem with its place, before anything
- * connects. The only place where the process's environment is read; everything else gets values.
+ * Loads and validates the whole configuration from the environment, `.env` and `clusters.yaml` before any connection is
+ * made. Every problem is reported with its location. Other modules receive the resulting values instead of reading the
+ * environment.
  */
 import { homedir } from 'node:os';
 import { basename, isAbsolute, resolve } from 'node:path';
@@ -8,19 +9,19 @@ import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { parseEnvFile } from './env-file.ts';
 import { type ConfigFiles, nodeFiles } from './files.ts';
-import { type MetricsAddress, readMetrics } from './metrics.ts';
-import { defaultDataDir, expandPath } from './paths.ts';
+import { type MetricsAddress, readMetricsAddress } from './metrics.ts';
+import { getDefaultDataDir, expandPath } from './paths.ts';
 import { type ConfigProblem, sortProblems } from './problem.ts';
-import { type ReadClusters, readClusters, NO_CLUSTERS } from './read-clusters.ts';
+import { type ClustersResult, readClusters, NO_CLUSTERS } from './read-clusters.ts';
 import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
-import { CLUSTER_FAULTS } from '../messages/configuration/clusters.ts';
-import { type Beside, FILE_FAULTS } from '../messages/configuration/files.ts';
-import { VALUE_FAULTS } from '../messages/configuration/values.ts';
-import { passwordOf, type Proxy, readProxy } from './proxy.ts';
-import type { KeepPolicy } from './clusters-schema.ts';
+import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
+import { type SimilarFile, CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
+import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
+import { listProxySecrets, type ProxyConfig, readProxy } from './proxy.ts';
+import type { RetentionPolicy } from './clusters-schema.ts';
 import { readTokens, type Tokens, hasChat } from './tokens.ts';
 import {
-  checkVariable,
+  parseVariable,
   collectVariables,
   type ConfiguredLogLevel,
   type Environment,
@@ -29,65 +30,68 @@ import {
   parseLogLevel,
   type Variables,
 } from './variables.ts';
-import { type DecidingFile, findWriters } from './writers.ts';
+import { type SensitiveFile, findWriteAccessProblems } from './writers.ts';
 import type { ClusterOutline } from './cluster-outline.ts';
 
 export interface LoadOptions {
-  /** The process's own when left out. */
+  /** Defaults to `process.env`. */
   readonly env?: Environment;
-  /** Folder that relative paths on the command line belong to. */
+  /** Directory against which relative paths on the command line are resolved. */
   readonly cwd: string;
-  /** Named on the command line, so it has to be there; else `.env` in `cwd`, which may be missing. */
+  /** Path from the command line, which must exist. Defaults to `.env` in `cwd`, which is optional. */
   readonly envFile?: string;
-  /** From the command line; else LOCKSTEP_CONFIG, else `clusters.yaml` in `cwd`. */
+  /** Path from the command line. Defaults to LOCKSTEP_CONFIG, then to `clusters.yaml` in `cwd`. */
   readonly clustersPath?: string;
-  /** From the command line; else LOCKSTEP_DATA, else the user's state directory. */
+  /** Path from the command line. Defaults to LOCKSTEP_DATA, then to the user's state directory. */
   readonly dataDir?: string;
-  /** `none` reads no clusters.yaml: for commands without clusters. `rehearsal`: what is in it decides over nothing real. */
+  /**
+   * `none` skips clusters.yaml, for commands that need no clusters. `rehearsal` is for the simulator: it skips the file
+   * permission and console approver checks, because no real cluster is affected.
+   */
   readonly clusters: 'required' | 'none' | 'rehearsal';
   readonly files?: ConfigFiles;
 }
 
 export interface Config extends Tokens {
   readonly clusters: readonly ClusterConfig[];
-  readonly keep: KeepPolicy;
-  /** Absolute, null when none was read. */
+  readonly keep: RetentionPolicy;
+  /** Absolute path of clusters.yaml, or null if it was not loaded. */
   readonly clustersPath: string | null;
-  /** Absolute. */
+  /** Absolute path of the data directory. */
   readonly dataDir: string;
   readonly logLevel: ConfiguredLogLevel;
   /** SSH_AUTH_SOCK, or null. */
   readonly agentSocket: string | null;
-  /** Null where nobody watches from outside. */
+  /** Listen address of the metrics server, or null if it is disabled. */
   readonly metrics: MetricsAddress | null;
-  /** On the way to the chats, or null. */
-  readonly proxy: Proxy | null;
-  /** To be told at the start; none of them is an error. */
+  /** HTTP proxy for connections to the chat platforms, or null. */
+  readonly proxy: ProxyConfig | null;
+  /** Non-fatal problems to show at startup. */
   readonly warnings: readonly ConfigProblem[];
 }
 
 export function loadConfig(options: LoadOptions): Result<Config, readonly ConfigProblem[]> {
   const env = options.env ?? process.env;
   const files = options.files ?? nodeFiles;
-  const home = textOr(env['HOME'], homedir());
+  const home = valueOrDefault(env['HOME'], homedir());
   const problems: ConfigProblem[] = [];
   const source = readEnvSource(options, files, problems);
   problems.push(...findUnknownVariables(source, FILE_VARIABLES));
-  const around = { environment: env, source, files, cwd: options.cwd, home };
-  const variables = withSecretFiles(collectVariables(env, source), around, problems);
-  const agentSocket = textOr(env['SSH_AUTH_SOCK'], '') === '' ? null : textOr(env['SSH_AUTH_SOCK'], '');
-  const clustersPath = options.clusters === 'none' ? null : findClustersPath(options, variables, home, problems);
+  const secretSources = { environment: env, source, files, cwd: options.cwd, home };
+  const variables = withSecretFiles(collectVariables(env, source), secretSources, problems);
+  const agentSocket = valueOrDefault(env['SSH_AUTH_SOCK'], '') === '' ? null : valueOrDefault(env['SSH_AUTH_SOCK'], '');
+  const clustersPath = options.clusters === 'none' ? null : resolveClustersPath(options, variables, home, problems);
   const { clusters, outlines, keep, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
   problems.push(...found);
   const tokens = readTokens(variables, outlines, problems);
-  const metrics = readMetrics(variables, tokens, problems);
+  const metrics = readMetricsAddress(variables, tokens, problems);
   const proxy = readProxy(env, source, problems);
   if (options.clusters !== 'rehearsal') {
-    problems.push(...findWriters(files, decidingFiles(options, source, clustersPath, outlines)));
-    if (clustersPath !== null) problems.push(...findAsserted(clustersPath.file, outlines, tokens));
+    problems.push(...findWriteAccessProblems(files, listSensitiveFiles(options, source, clustersPath, outlines)));
+    if (clustersPath !== null) problems.push(...findConsoleApprovalWarnings(clustersPath.file, outlines, tokens));
   }
-  const dataDir = findDataDir({ options, variables, home, xdg: env['XDG_STATE_HOME'] }, problems);
-  const logLevel = checkVariable(variables, 'LOCKSTEP_LOG_LEVEL', parseLogLevel, problems) ?? 'info';
+  const dataDir = resolveDataDir({ options, variables, home, xdg: env['XDG_STATE_HOME'] }, problems);
+  const logLevel = parseVariable(variables, 'LOCKSTEP_LOG_LEVEL', parseLogLevel, problems) ?? 'info';
   if (problems.some((problem) => problem.severity === 'error')) return err(sortProblems(problems));
   const warnings = sortProblems(problems);
   return ok({
@@ -98,20 +102,23 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
     logLevel,
     agentSocket,
     ...tokens,
-    secrets: [...tokens.secrets, ...passwordOf(proxy)],
+    secrets: [...tokens.secrets, ...listProxySecrets(proxy)],
     metrics,
     proxy,
     warnings,
   });
 }
 
-/** Those that are there. A key that others may read is refused with its cluster. */
-function decidingFiles(
+/**
+ * Lists the security-sensitive files whose write permissions must be checked. Private keys are checked with their
+ * cluster instead.
+ */
+function listSensitiveFiles(
   options: LoadOptions,
   source: EnvSource,
   clustersPath: NamedPath | null,
   clusters: readonly ClusterOutline[],
-): readonly DecidingFile[] {
+): readonly SensitiveFile[] {
   return [
     ...(clustersPath === null ? [] : [clustersPath]),
     ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
@@ -119,8 +126,15 @@ function decidingFiles(
   ];
 }
 
-/** Beside a chat that proves who somebody is, a name that is only asserted is the weakest way to an approval. */
-function findAsserted(file: string, clusters: readonly ClusterOutline[], tokens: Tokens): readonly ConfigProblem[] {
+/**
+ * Warns about clusters that allow console approvals although a chat platform is configured. Console identities are
+ * self-declared, so they are the weakest path to an approval.
+ */
+function findConsoleApprovalWarnings(
+  file: string,
+  clusters: readonly ClusterOutline[],
+  tokens: Tokens,
+): readonly ConfigProblem[] {
   if (!hasChat(tokens)) return [];
   return clusters
     .filter(({ hasConsoleApprover }) => hasConsoleApprover)
@@ -129,49 +143,52 @@ function findAsserted(file: string, clusters: readonly ClusterOutline[], tokens:
       file,
       line: null,
       where: `clusters.${name}.approvals.console`,
-      ...CLUSTER_FAULTS.asserted(),
+      ...CLUSTER_CONFIG_ERRORS.consoleApprovalsEnabled(),
     }));
 }
 
-function textOr(value: string | undefined, fallback: string): string {
+function valueOrDefault(value: string | undefined, fallback: string): string {
   return value === undefined || value === '' ? fallback : value;
 }
 
 function readEnvSource(options: LoadOptions, files: ConfigFiles, problems: ConfigProblem[]): EnvSource {
   const file = options.envFile ?? '.env';
   const path = resolve(options.cwd, file);
-  const read = files.read(path);
-  if (read.kind === 'text') {
-    const parsed = parseEnvFile(file, read.text, read.foreign);
+  const content = files.read(path);
+  if (content.kind === 'text') {
+    const parsed = parseEnvFile(file, content.text, content.foreign);
     problems.push(...parsed.problems);
-    const facts = files.look(path);
-    if (facts.kind === 'file' && (facts.mode & 0o077) !== 0 && parsed.values.size > 0) {
-      problems.push({ severity: 'warning', file, line: null, where: '', ...FILE_FAULTS.openTokens(path) });
+    const info = files.inspect(path);
+    if (info.kind === 'file' && (info.mode & 0o077) !== 0 && parsed.values.size > 0) {
+      problems.push({ severity: 'warning', file, line: null, where: '', ...CONFIG_FILE_ERRORS.tokensExposed(path) });
     }
     return { file, parsed };
   }
-  const beside = read.kind === 'missing' ? findBeside(files, path, [`${path}.txt`]) : null;
-  if (read.kind === 'unreadable' || options.envFile !== undefined || beside !== null) {
-    const severity = read.kind === 'missing' && options.envFile === undefined ? 'warning' : 'error';
-    const advice = FILE_FAULTS.env(read.kind === 'missing' ? null : read.reason, beside);
-    problems.push({ severity, file, line: null, where: '', ...advice });
+  const misnamed = content.kind === 'missing' ? findMisnamedFile(files, path, [`${path}.txt`]) : null;
+  if (content.kind === 'unreadable' || options.envFile !== undefined || misnamed !== null) {
+    const severity = content.kind === 'missing' && options.envFile === undefined ? 'warning' : 'error';
+    const hint = CONFIG_FILE_ERRORS.env(content.kind === 'missing' ? null : content.reason, misnamed);
+    problems.push({ severity, file, line: null, where: '', ...hint });
   }
   return { file, parsed: null };
 }
 
-/** What people's programs call the file instead. */
-function findBeside(files: ConfigFiles, path: string, others: readonly string[]): Beside | null {
-  const other = others.find((each) => each !== path && files.look(each).kind === 'file');
-  return other === undefined ? null : { path: other, name: basename(path) };
+/**
+ * Looks for the file under alternative names that editors and users tend to give it, such as `.env.txt` or
+ * `clusters.yml`.
+ */
+function findMisnamedFile(files: ConfigFiles, path: string, alternatives: readonly string[]): SimilarFile | null {
+  const alternative = alternatives.find((each) => each !== path && files.inspect(each).kind === 'file');
+  return alternative === undefined ? null : { path: alternative, name: basename(path) };
 }
 
 interface NamedPath {
-  /** As it was named. */
+  /** The path as the user wrote it. */
   readonly file: string;
   readonly path: string;
 }
 
-function findClustersPath(
+function resolveClustersPath(
   options: LoadOptions,
   variables: Variables,
   home: string,
@@ -185,26 +202,26 @@ function findClustersPath(
   const path = expandPath(variable.value, options.cwd, home);
   if (path.ok) return { file: variable.value, path: path.value };
   const { file, line } = variable;
-  const advice = VALUE_FAULTS.path(variable.value, path.error);
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_CONFIG', ...advice });
+  const hint = CONFIG_VALUE_ERRORS.path(variable.value, path.error);
+  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_CONFIG', ...hint });
   return null;
 }
 
-type Machine = Parameters<typeof readClusters>[1];
+type MachineContext = Parameters<typeof readClusters>[1];
 
-function loadClusters(named: NamedPath | null, machine: Machine): ReadClusters {
-  if (named === null) return { ...NO_CLUSTERS, problems: [] };
-  const read = machine.files.read(named.path);
-  if (read.kind === 'text') return readClusters({ ...named, ...read }, machine);
-  const stem = named.path.replace(/\.ya?ml$/, '');
-  const others = [`${stem}.yml`, `${stem}.yaml`, `${named.path}.txt`];
-  const advice =
-    read.kind === 'missing'
-      ? FILE_FAULTS.clusters(null, findBeside(machine.files, named.path, others))
-      : FILE_FAULTS.clusters(read.reason, null);
+function loadClusters(namedPath: NamedPath | null, machine: MachineContext): ClustersResult {
+  if (namedPath === null) return { ...NO_CLUSTERS, problems: [] };
+  const content = machine.files.read(namedPath.path);
+  if (content.kind === 'text') return readClusters({ ...namedPath, ...content }, machine);
+  const stem = namedPath.path.replace(/\.ya?ml$/, '');
+  const alternatives = [`${stem}.yml`, `${stem}.yaml`, `${namedPath.path}.txt`];
+  const hint =
+    content.kind === 'missing'
+      ? CONFIG_FILE_ERRORS.clusters(null, findMisnamedFile(machine.files, namedPath.path, alternatives))
+      : CONFIG_FILE_ERRORS.clusters(content.reason, null);
   return {
     ...NO_CLUSTERS,
-    problems: [{ severity: 'error', file: named.file, line: null, where: '', ...advice }],
+    problems: [{ severity: 'error', file: namedPath.file, line: null, where: '', ...hint }],
   };
 }
 
@@ -215,21 +232,21 @@ interface DataDirSources {
   readonly xdg: string | undefined;
 }
 
-function findDataDir({ options, variables, home, xdg }: DataDirSources, problems: ConfigProblem[]): string {
+function resolveDataDir({ options, variables, home, xdg }: DataDirSources, problems: ConfigProblem[]): string {
   if (options.dataDir !== undefined) return resolve(options.cwd, options.dataDir);
   const variable = variables.get('LOCKSTEP_DATA');
-  const fallback = defaultDataDir(xdg, home);
+  const fallback = getDefaultDataDir(xdg, home);
   if (variable === undefined) return fallback;
   const path = expandPath(variable.value, options.cwd, home);
   const { file, line } = variable;
   if (path.ok) {
     if (path.value === resolve(options.cwd, variable.value) && !isAbsolute(variable.value)) {
-      const advice = FILE_FAULTS.dataBelow(variable.value, path.value);
-      problems.push({ severity: 'warning', file, line, where: 'LOCKSTEP_DATA', ...advice });
+      const hint = CONFIG_FILE_ERRORS.relativeDataDir(variable.value, path.value);
+      problems.push({ severity: 'warning', file, line, where: 'LOCKSTEP_DATA', ...hint });
     }
     return path.value;
   }
-  const advice = VALUE_FAULTS.path(variable.value, path.error);
-  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_DATA', ...advice });
+  const hint = CONFIG_VALUE_ERRORS.path(variable.value, path.error);
+  problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_DATA', ...hint });
   return fallback;
 }

@@ -1,25 +1,25 @@
-/** Where `/metrics`, `/healthz` and `/readyz` are served: nowhere, unless a port is named. */
-import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
+/** Listen address for `/metrics`, `/healthz` and `/readyz`. The server is disabled unless a port is configured. */
+import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
-import { OWN_HOST, type Tokens } from './tokens.ts';
-import { checkVariable, parseListenHost, parsePort, type Variables } from './variables.ts';
+import { LOOPBACK_HOST, type Tokens } from './tokens.ts';
+import { parseVariable, parseListenHost, parsePort, type Variables } from './variables.ts';
 
 export interface MetricsAddress {
   readonly port: number;
   readonly host: string;
 }
 
-export function readMetrics(
+export function readMetricsAddress(
   variables: Variables,
   { slack }: Pick<Tokens, 'slack'>,
   problems: ConfigProblem[],
 ): MetricsAddress | null {
-  const port = checkVariable(variables, 'LOCKSTEP_METRICS_PORT', parsePort, problems);
-  const host = checkVariable(variables, 'LOCKSTEP_METRICS_HOST', parseListenHost, problems) ?? OWN_HOST;
+  const port = parseVariable(variables, 'LOCKSTEP_METRICS_PORT', parsePort, problems);
+  const host = parseVariable(variables, 'LOCKSTEP_METRICS_HOST', parseListenHost, problems) ?? LOOPBACK_HOST;
   if (port === null) return null;
   if (slack?.receive.kind === 'http' && slack.receive.port === port) {
     const { file, line } = variables.get('LOCKSTEP_METRICS_PORT') ?? { file: 'environment', line: null };
-    const problem = ENVIRONMENT_FAULTS.samePort(port);
+    const problem = ENVIRONMENT_ERRORS.samePort(port);
     problems.push({ severity: 'error', file, line, where: 'LOCKSTEP_METRICS_PORT', ...problem });
   }
   return { port, host };

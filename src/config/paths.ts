@@ -1,10 +1,16 @@
-/** Paths as people write them: `~` and `$HOME` are the home directory, a relative path belongs to a folder. Owns the default places. */
+/**
+ * Resolves configured paths and defines the default data directory. `~` and `$HOME` expand to the home directory, and
+ * relative paths are resolved against a base directory.
+ */
 import { isAbsolute, join, resolve } from 'node:path';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { PathFault } from '../messages/configuration/values.ts';
+import type { PathError } from '../messages/configuration/values.ts';
 
-/** Another user's home is not looked up, and no other variable: a folder that is called `${DATA}` is nobody's wish. */
-export function expandPath(path: string, base: string, home: string): Result<string, PathFault> {
+/**
+ * Expands a path. `~user` and variables other than `$HOME` are rejected, because a directory literally named `${DATA}`
+ * is never intended.
+ */
+export function expandPath(path: string, base: string, home: string): Result<string, PathError> {
   const text = path.replace(/^\$(?:HOME|\{HOME\})(?=\/|$)/, '~');
   if (text.includes('\0')) return err('nul');
   if (/\$(?:[{(]|[A-Za-z_]{2})|`|%\w+%|\{\{/.test(text)) return err('variable');
@@ -15,8 +21,11 @@ export function expandPath(path: string, base: string, home: string): Result<str
   return ok(resolve(base, text));
 }
 
-/** XDG base directory specification: a relative value is to be ignored. */
-export function defaultDataDir(xdgStateHome: string | undefined, home: string): string {
+/**
+ * Returns the default data directory. A relative XDG_STATE_HOME is ignored, as the XDG Base Directory specification
+ * requires.
+ */
+export function getDefaultDataDir(xdgStateHome: string | undefined, home: string): string {
   const base = xdgStateHome !== undefined && isAbsolute(xdgStateHome) ? xdgStateHome : join(home, '.local', 'state');
   return join(base, 'lockstep');
 }

@@ -1,30 +1,33 @@
 /**
- * What is wrong with the configuration, each with its place and the next step, and their form for a terminal. Errors stop the
- * start; warnings are told and don't. Holds no rule of its own.
+ * Configuration errors and warnings, each with a location and a suggested fix, and their formatting for a terminal.
+ * Errors prevent startup; warnings do not.
  */
 export interface ConfigProblem {
   readonly severity: 'error' | 'warning';
-  /** Path as it was named, or `environment`. */
+  /** The file path as the user wrote it, or `environment`. */
   readonly file: string;
-  /** 1-based; null where there is none (a missing file, the environment). */
+  /** 1-based line number. Null if no line applies, as for a missing file or an environment variable. */
   readonly line: number | null;
-  /** `clusters.prod.ssh.key`, or the name of a variable. Empty for the file as a whole. */
+  /** A key path such as `clusters.prod.ssh.key`, or a variable name. Empty if the problem concerns the whole file. */
   readonly where: string;
-  /** One sentence. */
+  /** One sentence that describes the problem. */
   readonly text: string;
-  /** One sentence: what to do. */
+  /** One sentence that explains how to fix the problem. */
   readonly next: string;
 }
 
-/** One line each, by file and line; the form that editors and terminals make clickable. */
+/**
+ * Formats one problem per line, sorted by file and line, in the `file:line:` form that editors and terminals turn into
+ * links.
+ */
 export function formatConfigProblems(problems: readonly ConfigProblem[]): string {
   return sortProblems(problems)
     .map((problem) => {
-      const place = problem.line === null ? problem.file : `${problem.file}:${problem.line}`;
+      const location = problem.line === null ? problem.file : `${problem.file}:${problem.line}`;
       const where = problem.where === '' ? '' : `${problem.where}: `;
-      return `${place}: ${problem.severity}: ${where}${problem.text} ${problem.next}\n`;
+      return `${location}: ${problem.severity}: ${where}${problem.text} ${problem.next}\n`;
     })
-    .map(withoutControl)
+    .map(replaceControlCharacters)
     .join('');
 }
 
@@ -37,8 +40,8 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** A file's text may hold escape sequences; a terminal must not act on them. */
-function withoutControl(line: string): string {
+/** Replaces control characters, so that escape sequences quoted from a file cannot affect the terminal. */
+function replaceControlCharacters(line: string): string {
   // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
   return `${line.slice(0, -1).replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g, '\u{fffd}')}\n`;
 }

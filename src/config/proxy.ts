@@ -1,31 +1,36 @@
 /**
- * The HTTP proxy of a host without direct internet, by the names that curl and others read: `https_proxy`, `HTTPS_PROXY`, `no_proxy`,
- * `NO_PROXY`. Another form than theirs is a warning and not an error, since the variable may be meant for somebody else.
+ * Reads the HTTP proxy settings from the conventional variables `https_proxy`, `HTTPS_PROXY`, `no_proxy` and
+ * `NO_PROXY`. An unsupported value is only a warning, because the variable may be intended for another program.
  */
-import { plainText } from '../domain/common/text-file.ts';
+import { normalizeWhitespace } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { unquoted } from '../domain/common/shown.ts';
-import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
+import { stripQuotes } from '../domain/common/shown.ts';
+import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { Environment, EnvSource } from './variables.ts';
 
-export interface Proxy {
-  /** `http://` or `https://`, host and port. */
+export interface ProxyConfig {
+  /** Scheme (`http://` or `https://`), host and port of the proxy. */
   readonly url: string;
-  /** `name:password`, or null. */
+  /** Proxy credentials as `name:password`, or null. */
   readonly login: string | null;
-  /** Hosts that are reached directly. */
+  /** Hosts that bypass the proxy. */
   readonly except: readonly string[];
 }
 
-export function readProxy(environment: Environment, source: EnvSource, problems: ConfigProblem[]): Proxy | null {
-  const valueOf = (name: string): string => {
+export function readProxy(environment: Environment, source: EnvSource, problems: ConfigProblem[]): ProxyConfig | null {
+  const readVariable = (name: string): string => {
     const names = [name.toLowerCase(), name];
-    const all = [...names.map((each) => environment[each]), ...names.map((each) => source.parsed?.values.get(each))];
-    return all.map((text) => unquoted(plainText(text ?? '').trim())).find((text) => text !== '') ?? '';
+    const candidates = [
+      ...names.map((each) => environment[each]),
+      ...names.map((each) => source.parsed?.values.get(each)),
+    ];
+    return (
+      candidates.map((text) => stripQuotes(normalizeWhitespace(text ?? '').trim())).find((text) => text !== '') ?? ''
+    );
   };
-  const written = valueOf('HTTPS_PROXY');
-  if (written === '') return null;
-  const address = written.includes('://') ? written : `http://${written}`;
+  const rawUrl = readVariable('HTTPS_PROXY');
+  if (rawUrl === '') return null;
+  const address = rawUrl.includes('://') ? rawUrl : `http://${rawUrl}`;
   const url = URL.canParse(address) ? new URL(address) : null;
   if (url === null || !/^https?:$/.test(url.protocol)) {
     problems.push({
@@ -33,19 +38,22 @@ export function readProxy(environment: Environment, source: EnvSource, problems:
       file: 'environment',
       line: null,
       where: 'HTTPS_PROXY',
-      ...ENVIRONMENT_FAULTS.proxy(),
+      ...ENVIRONMENT_ERRORS.proxy(),
     });
     return null;
   }
   return {
     url: `${url.protocol}//${url.host}`,
-    login: url.username === '' ? null : `${decoded(url.username)}:${decoded(url.password)}`,
-    except: valueOf('NO_PROXY').split(/[\s,]+/),
+    login: url.username === '' ? null : `${decodeCredential(url.username)}:${decodeCredential(url.password)}`,
+    except: readVariable('NO_PROXY').split(/[\s,]+/),
   };
 }
 
-/** Many write a password as it is, though an address wants some of its characters as `%40`. */
-function decoded(text: string): string {
+/**
+ * Percent-decodes a credential, or returns it unchanged if decoding fails. Passwords in proxy URLs are often not
+ * encoded.
+ */
+function decodeCredential(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -53,7 +61,7 @@ function decoded(text: string): string {
   }
 }
 
-export function passwordOf(proxy: Proxy | null): readonly string[] {
+export function listProxySecrets(proxy: ProxyConfig | null): readonly string[] {
   const login = proxy?.login ?? '';
   const password = login.slice(login.indexOf(':') + 1);
   return password === '' ? [] : [password];

@@ -1,56 +1,61 @@
-/** `clusters.yaml` as cluster configurations. Owns which problems count when the YAML itself is broken. */
+/**
+ * Parses `clusters.yaml` into cluster configurations, and decides which problems to report if the file has YAML syntax
+ * errors.
+ */
 import { dirname } from 'node:path';
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import { CLUSTER_NAME_PATTERN, requireClusterName } from '../domain/common/ids.ts';
 import type { TextFile } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { type KeepPolicy, fileSchema, KEEP_ALL } from './clusters-schema.ts';
-import { type Surroundings, checkRules } from './clusters-rules.ts';
-import { readYaml, type Reading } from './yaml-document.ts';
-import { type Field, fieldOf } from './yaml-fields.ts';
-import { readField } from './yaml-schema.ts';
-import { outlinesOf, type ClusterOutline } from './cluster-outline.ts';
+import { type RetentionPolicy, clustersFileSchema, RETAIN_ALL } from './clusters-schema.ts';
+import { type HostContext, checkRules } from './clusters-rules.ts';
+import { readYaml, type ParseContext } from './yaml-document.ts';
+import { type Field, buildField } from './yaml-fields.ts';
+import { validateField } from './yaml-schema.ts';
+import { readClusterOutlines, type ClusterOutline } from './cluster-outline.ts';
 
-export interface ReadClusters {
-  /** Complete when no problem is an error. */
+export interface ClustersResult {
+  /** The configured clusters. The list is complete only if there are no errors. */
   readonly clusters: readonly ClusterConfig[];
   readonly outlines: readonly ClusterOutline[];
-  readonly keep: KeepPolicy;
+  readonly keep: RetentionPolicy;
   readonly problems: readonly ConfigProblem[];
 }
 
-export const NO_CLUSTERS: Omit<ReadClusters, 'problems'> = {
+export const NO_CLUSTERS: Omit<ClustersResult, 'problems'> = {
   clusters: [],
   outlines: [],
-  keep: KEEP_ALL,
+  keep: RETAIN_ALL,
 };
 
 export interface ClustersFile {
-  /** As it is shown in problems. */
+  /** The file name to show in problems. */
   readonly file: string;
-  /** Absolute. */
+  /** Absolute path of the file. */
   readonly path: string;
   readonly text: string;
   readonly foreign?: TextFile['foreign'];
 }
 
-export function readClusters(source: ClustersFile, machine: Omit<Surroundings, 'base'>): ReadClusters {
-  const { reading, root, brokenFrom } = readYaml(source.file, source.text, source.foreign);
+export function readClusters(source: ClustersFile, machine: Omit<HostContext, 'base'>): ClustersResult {
+  const { reading, root, firstErrorLine } = readYaml(source.file, source.text, source.foreign);
   if (root === null) return { ...NO_CLUSTERS, problems: reading.problems };
-  const meaning: Reading = { ...reading, problems: [], absences: [] };
-  const around: Surroundings = { ...machine, base: dirname(source.path) };
-  const read = readTop(meaning, fieldOf(meaning, root, { where: '', line: 1 }), around);
-  if (brokenFrom === null)
-    return { ...read, problems: [...reading.problems, ...meaning.problems, ...meaning.absences] };
-  // What follows a syntax error may have been misread: of that part only the syntax is reported.
-  const before = meaning.problems.filter((problem) => problem.line === null || problem.line < brokenFrom);
-  return { ...read, problems: [...reading.problems, ...before] };
+  const validation: ParseContext = { ...reading, problems: [], missingKeys: [] };
+  const hostContext: HostContext = { ...machine, base: dirname(source.path) };
+  const result = readRoot(validation, buildField(validation, root, { where: '', line: 1 }), hostContext);
+  if (firstErrorLine === null)
+    return { ...result, problems: [...reading.problems, ...validation.problems, ...validation.missingKeys] };
+  // Content after a syntax error may have been misparsed, so report only syntax errors for that part.
+  const earlierProblems = validation.problems.filter(
+    (problem) => problem.line === null || problem.line < firstErrorLine,
+  );
+  return { ...result, problems: [...reading.problems, ...earlierProblems] };
 }
 
-function readTop(reading: Reading, top: Field, around: Surroundings): Omit<ReadClusters, 'problems'> {
-  const sections = readField(reading, top, fileSchema(around));
-  checkRules(reading, top, around);
-  const outlines = outlinesOf(top, around);
+function readRoot(reading: ParseContext, rootField: Field, hostContext: HostContext): Omit<ClustersResult, 'problems'> {
+  const sections = validateField(reading, rootField, clustersFileSchema(hostContext));
+  checkRules(reading, rootField, hostContext);
+  const outlines = readClusterOutlines(rootField, hostContext);
   if (sections === null) return { ...NO_CLUSTERS, outlines };
   const people = sections.people.size === 0 ? {} : { people: [...sections.people.values()] };
   const clusters = [...sections.clusters]

@@ -1,11 +1,12 @@
 /**
- * Secrets out of files of their own, as Docker and Kubernetes hand them over: `SLACK_BOT_TOKEN_FILE` names the file that holds what
- * `SLACK_BOT_TOKEN` would. A credential of systemd needs no variable: it has the secret's own name (systemd.exec(5), LoadCredential=).
+ * Reads secrets from files, as Docker and Kubernetes provide them: `SLACK_BOT_TOKEN_FILE` names a file that contains
+ * the value of `SLACK_BOT_TOKEN`. A systemd credential needs no variable and is found by the secret's name
+ * (`LoadCredential=` in systemd.exec(5)).
  */
 import { join } from 'node:path';
-import { plainText } from '../domain/common/text-file.ts';
-import type { Advice } from '../messages/advice.ts';
-import { FILE_FAULTS } from '../messages/configuration/files.ts';
+import { normalizeWhitespace } from '../domain/common/text-file.ts';
+import type { Hint } from '../messages/advice.ts';
+import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 import { expandPath } from './paths.ts';
 import type { ConfigProblem } from './problem.ts';
@@ -16,7 +17,7 @@ const SUFFIX = '_FILE';
 
 export const FILE_VARIABLES: readonly string[] = SECRETS.map((name) => `${name}${SUFFIX}`);
 
-interface Where {
+interface SecretSources {
   readonly environment: Environment;
   readonly source: EnvSource;
   readonly files: ConfigFiles;
@@ -24,71 +25,84 @@ interface Where {
   readonly home: string;
 }
 
-/** `variables` and what the named files hold. */
-export function withSecretFiles(variables: Variables, where: Where, problems: ConfigProblem[]): Variables {
-  const found = new Map<VariableName, Variable>(variables);
+/** Returns `variables` plus the secrets read from `*_FILE` paths and systemd credentials. */
+export function withSecretFiles(variables: Variables, sources: SecretSources, problems: ConfigProblem[]): Variables {
+  const merged = new Map<VariableName, Variable>(variables);
   for (const name of SECRETS) {
-    const named = findNamed(`${name}${SUFFIX}`, where);
-    const handed = findCredential(name, where, problems);
-    const secret = named === null ? handed : readNamed(name, named, where, problems);
+    const fileVariable = findFileVariable(`${name}${SUFFIX}`, sources);
+    const credential = readSystemdCredential(name, sources, problems);
+    const secret = fileVariable === null ? credential : readSecretFile(name, fileVariable, sources, problems);
     if (secret === null) continue;
-    const others = [
-      ...(variables.has(name) ? [FILE_FAULTS.secretTwice(name, 'value')] : []),
-      ...(named !== null && handed !== null ? [FILE_FAULTS.secretTwice(name, 'systemd')] : []),
+    const conflicts = [
+      ...(variables.has(name) ? [CONFIG_FILE_ERRORS.duplicateSecret(name, 'value')] : []),
+      ...(fileVariable !== null && credential !== null ? [CONFIG_FILE_ERRORS.duplicateSecret(name, 'systemd')] : []),
     ];
-    for (const advice of others) {
-      const { file, line } = named ?? { file: secret.file, line: null };
-      const variable = named === null ? name : `${name}${SUFFIX}`;
-      problems.push({ severity: 'error', file, line, where: variable, ...advice });
+    for (const hint of conflicts) {
+      const { file, line } = fileVariable ?? { file: secret.file, line: null };
+      const variable = fileVariable === null ? name : `${name}${SUFFIX}`;
+      problems.push({ severity: 'error', file, line, where: variable, ...hint });
     }
-    if (others.length === 0) found.set(name, secret);
+    if (conflicts.length === 0) merged.set(name, secret);
   }
-  return found;
+  return merged;
 }
 
-/** The secret in the file that a variable names; null after a report. */
-function readNamed(
+/** Reads the secret from the file that a `*_FILE` variable names. On failure, records a problem and returns null. */
+function readSecretFile(
   name: string,
   { value, file, line }: Variable,
-  { files, cwd, home }: Where,
+  { files, cwd, home }: SecretSources,
   problems: ConfigProblem[],
 ): Variable | null {
   const variable = `${name}${SUFFIX}`;
-  const report = (severity: ConfigProblem['severity'], advice: Advice): null => {
-    problems.push({ severity, file, line, where: variable, ...advice });
+  const report = (severity: ConfigProblem['severity'], hint: Hint): null => {
+    problems.push({ severity, file, line, where: variable, ...hint });
     return null;
   };
   const path = expandPath(value, cwd, home);
-  const read = path.ok ? files.read(path.value) : null;
-  if (!path.ok || read === null || read.kind !== 'text') {
-    const why = read?.kind === 'unreadable' ? read.reason : null;
-    return report('error', FILE_FAULTS.secretUnread(value, why, variable));
+  const content = path.ok ? files.read(path.value) : null;
+  if (!path.ok || content === null || content.kind !== 'text') {
+    const reason = content?.kind === 'unreadable' ? content.reason : null;
+    return report('error', CONFIG_FILE_ERRORS.secretUnreadable(value, reason, variable));
   }
-  const secret = plainText(read.text).trim();
-  if (secret === '') return report('error', FILE_FAULTS.secretEmpty(value, variable));
-  const facts = files.look(path.value);
-  if (facts.kind === 'file' && (facts.mode & 0o004) !== 0 && !facts.fixed) {
-    report('warning', FILE_FAULTS.secretOpen(value, path.value));
+  const secret = normalizeWhitespace(content.text).trim();
+  if (secret === '') return report('error', CONFIG_FILE_ERRORS.secretEmpty(value, variable));
+  const info = files.inspect(path.value);
+  if (info.kind === 'file' && (info.mode & 0o004) !== 0 && !info.fixed) {
+    report('warning', CONFIG_FILE_ERRORS.secretExposed(value, path.value));
   }
   return { value: secret, file: value, line: 1 };
 }
 
-/** An empty one is what a unit gives where there is no file, and counts as none. */
-function findCredential(name: string, { environment, files }: Where, problems: ConfigProblem[]): Variable | null {
+/**
+ * Reads a systemd credential. An empty credential counts as unset, because the unit supplies an empty one when the
+ * source file is missing.
+ */
+function readSystemdCredential(
+  name: string,
+  { environment, files }: SecretSources,
+  problems: ConfigProblem[],
+): Variable | null {
   const directory = environment['CREDENTIALS_DIRECTORY'] ?? '';
   if (directory === '') return null;
   const file = join(directory, name);
-  const read = files.read(file);
-  if (read.kind === 'unreadable') {
-    problems.push({ severity: 'warning', file, line: null, where: name, ...FILE_FAULTS.credentialUnread(read.reason) });
+  const content = files.read(file);
+  if (content.kind === 'unreadable') {
+    problems.push({
+      severity: 'warning',
+      file,
+      line: null,
+      where: name,
+      ...CONFIG_FILE_ERRORS.credentialUnreadable(content.reason),
+    });
   }
-  const value = read.kind === 'text' ? plainText(read.text).trim() : '';
+  const value = content.kind === 'text' ? normalizeWhitespace(content.text).trim() : '';
   return value === '' ? null : { value, file, line: 1 };
 }
 
-function findNamed(name: string, { environment, source }: Where): Variable | null {
-  const set = (environment[name] ?? '').trim();
-  if (set !== '') return { value: set, file: 'environment', line: null };
-  const written = (source.parsed?.values.get(name) ?? '').trim();
-  return written === '' ? null : { value: written, file: source.file, line: source.parsed?.lines.get(name) ?? null };
+function findFileVariable(name: string, { environment, source }: SecretSources): Variable | null {
+  const fromEnvironment = (environment[name] ?? '').trim();
+  if (fromEnvironment !== '') return { value: fromEnvironment, file: 'environment', line: null };
+  const fromFile = (source.parsed?.values.get(name) ?? '').trim();
+  return fromFile === '' ? null : { value: fromFile, file: source.file, line: source.parsed?.lines.get(name) ?? null };
 }

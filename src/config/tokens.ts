@@ -1,11 +1,14 @@
-/** The credentials of the chat platforms: complete or absent, and in keeping with the channels that the clusters name. */
+/**
+ * Reads the credentials of the chat platforms. Checks that each platform is configured either completely or not at all,
+ * and that every configured channel has a token.
+ */
 import type { ClusterOutline } from './cluster-outline.ts';
-import type { Advice } from '../messages/advice.ts';
-import { CLUSTER_FAULTS } from '../messages/configuration/clusters.ts';
-import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
+import type { Hint } from '../messages/advice.ts';
+import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
+import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
-  checkVariable,
+  parseVariable,
   parseDiscordToken,
   parseListenHost,
   parsePort,
@@ -17,19 +20,21 @@ import {
 } from './variables.ts';
 import { CHATS } from '../domain/policy/person.ts';
 
-/** Socket Mode needs nothing but an app-level token; HTTP is for those whom Slack can reach. */
-type SlackReceive =
+/**
+ * How Slack delivers events. Socket Mode needs only an app-level token; HTTP requires an endpoint that Slack can reach.
+ */
+type SlackReceiveMode =
   | { readonly kind: 'socket'; readonly appToken: string }
   | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number; readonly host: string };
 
-/** Where the TLS proxy on this machine finds us, and nobody else. */
-export const OWN_HOST = '127.0.0.1';
+/** Default listen address. Only local processes, such as a TLS reverse proxy, can connect to it. */
+export const LOOPBACK_HOST = '127.0.0.1';
 
 export interface Tokens {
-  /** Null when Slack is not used. */
-  readonly slack: { readonly botToken: string; readonly receive: SlackReceive } | null;
+  /** Null if Slack is not configured. */
+  readonly slack: { readonly botToken: string; readonly receive: SlackReceiveMode } | null;
   readonly discord: { readonly token: string; readonly guildId: string | null } | null;
-  /** Every secret value, to be registered with the log before anything else happens. */
+  /** All secret values. They must be registered for log redaction before anything else runs. */
   readonly secrets: readonly string[];
 }
 
@@ -42,17 +47,17 @@ export function readTokens(
   clusters: readonly ClusterOutline[],
   problems: ConfigProblem[],
 ): Tokens {
-  const botToken = checkVariable(variables, 'SLACK_BOT_TOKEN', parseSlackToken('xoxb-'), problems);
-  const appToken = checkVariable(variables, 'SLACK_APP_TOKEN', parseSlackToken('xapp-'), problems);
-  const signingSecret = checkVariable(variables, 'SLACK_SIGNING_SECRET', parseSigningSecret, problems);
-  const port = checkVariable(variables, 'SLACK_PORT', parsePort, problems);
-  const host = checkVariable(variables, 'SLACK_HOST', parseListenHost, problems) ?? OWN_HOST;
-  const token = checkVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
-  const guildId = checkVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
+  const botToken = parseVariable(variables, 'SLACK_BOT_TOKEN', parseSlackToken('xoxb-'), problems);
+  const appToken = parseVariable(variables, 'SLACK_APP_TOKEN', parseSlackToken('xapp-'), problems);
+  const signingSecret = parseVariable(variables, 'SLACK_SIGNING_SECRET', parseSigningSecret, problems);
+  const port = parseVariable(variables, 'SLACK_PORT', parsePort, problems);
+  const host = parseVariable(variables, 'SLACK_HOST', parseListenHost, problems) ?? LOOPBACK_HOST;
+  const token = parseVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
+  const guildId = parseVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   checkSlack(variables, problems);
-  const has = { slack: variables.has('SLACK_BOT_TOKEN'), discord: variables.has('DISCORD_BOT_TOKEN') };
-  for (const cluster of clusters) problems.push(...findUnreachable(cluster, has));
-  const receive = receiveOf({ appToken, signingSecret, port, host });
+  const hasToken = { slack: variables.has('SLACK_BOT_TOKEN'), discord: variables.has('DISCORD_BOT_TOKEN') };
+  for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, hasToken));
+  const receive = toReceiveMode({ appToken, signingSecret, port, host });
   return {
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
@@ -67,43 +72,51 @@ interface SlackValues {
   readonly host: string;
 }
 
-function receiveOf({ appToken, signingSecret, port, host }: SlackValues): SlackReceive | null {
+function toReceiveMode({ appToken, signingSecret, port, host }: SlackValues): SlackReceiveMode | null {
   if (signingSecret !== null && port !== null) return { kind: 'http', signingSecret, port, host };
   return appToken === null ? null : { kind: 'socket', appToken };
 }
 
-const HTTP: readonly VariableName[] = ['SLACK_SIGNING_SECRET', 'SLACK_PORT'];
+const HTTP_VARIABLES: readonly VariableName[] = ['SLACK_SIGNING_SECRET', 'SLACK_PORT'];
 
-/** Bot token and app token, or bot token, signing secret and port; nothing by halves, and not both ways. */
+/**
+ * Checks that Slack has a bot token plus either an app token (Socket Mode) or a signing secret and port (HTTP), but not
+ * both.
+ */
 function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
-  const set = (['SLACK_BOT_TOKEN', 'SLACK_APP_TOKEN', ...HTTP] as const).filter((name) => variables.has(name));
-  const first = set.find((name) => name === 'SLACK_BOT_TOKEN') ?? set[0];
+  const present = (['SLACK_BOT_TOKEN', 'SLACK_APP_TOKEN', ...HTTP_VARIABLES] as const).filter((name) =>
+    variables.has(name),
+  );
+  const first = present.find((name) => name === 'SLACK_BOT_TOKEN') ?? present[0];
   if (first === undefined) return;
-  const isHttp = HTTP.some((name) => variables.has(name));
-  const wanted: readonly VariableName[] = ['SLACK_BOT_TOKEN', ...(isHttp ? HTTP : (['SLACK_APP_TOKEN'] as const))];
-  const report = (where: VariableName, advice: Advice): void => {
+  const isHttp = HTTP_VARIABLES.some((name) => variables.has(name));
+  const required: readonly VariableName[] = [
+    'SLACK_BOT_TOKEN',
+    ...(isHttp ? HTTP_VARIABLES : (['SLACK_APP_TOKEN'] as const)),
+  ];
+  const report = (where: VariableName, hint: Hint): void => {
     const variable = variables.get(where);
     problems.push({
       severity: 'error',
       file: variable?.file ?? 'environment',
       line: variable?.line ?? null,
       where,
-      ...advice,
+      ...hint,
     });
   };
-  for (const lacks of wanted.filter((name) => !variables.has(name))) {
-    report(first, ENVIRONMENT_FAULTS.slackHalf(first, lacks, isHttp ? wanted : null, set));
+  for (const missing of required.filter((name) => !variables.has(name))) {
+    report(first, ENVIRONMENT_ERRORS.slackIncomplete(first, missing, isHttp ? required : null, present));
   }
-  if (isHttp && variables.has('SLACK_APP_TOKEN')) report('SLACK_APP_TOKEN', ENVIRONMENT_FAULTS.slackBoth());
+  if (isHttp && variables.has('SLACK_APP_TOKEN')) report('SLACK_APP_TOKEN', ENVIRONMENT_ERRORS.slackModeConflict());
 }
 
-function findUnreachable(
+function findChannelsWithoutToken(
   cluster: ClusterOutline,
-  has: { readonly slack: boolean; readonly discord: boolean },
+  hasToken: { readonly slack: boolean; readonly discord: boolean },
 ): readonly ConfigProblem[] {
   const platforms = [
-    { channel: cluster.channels.slack, isSet: has.slack, variable: 'SLACK_BOT_TOKEN and SLACK_APP_TOKEN' },
-    { channel: cluster.channels.discord, isSet: has.discord, variable: 'DISCORD_BOT_TOKEN' },
+    { channel: cluster.channels.slack, isSet: hasToken.slack, variable: 'SLACK_BOT_TOKEN and SLACK_APP_TOKEN' },
+    { channel: cluster.channels.discord, isSet: hasToken.discord, variable: 'DISCORD_BOT_TOKEN' },
   ];
   return platforms
     .filter(({ channel, isSet }) => channel !== null && !isSet)
@@ -112,6 +125,6 @@ function findUnreachable(
       file: 'environment',
       line: null,
       where: `clusters.${cluster.name}.channels`,
-      ...CLUSTER_FAULTS.noToken(channel ?? '', variable),
+      ...CLUSTER_CONFIG_ERRORS.noToken(channel ?? '', variable),
     }));
 }

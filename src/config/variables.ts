@@ -1,16 +1,16 @@
 /**
- * The environment variables that Lockstep knows: tokens, places, log level. Owns their names and forms, for `.env` and for the
- * environment of the process, which has the last word. A value of a token is never part of a problem's text.
+ * Names and parsers of Lockstep's environment variables. The process environment overrides `.env`. Error messages never
+ * include the value of a token.
  */
 import { isIP } from 'node:net';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { plainText } from '../domain/common/text-file.ts';
-import { findNearest } from './did-you-mean.ts';
+import { normalizeWhitespace } from '../domain/common/text-file.ts';
+import { findClosestName } from './did-you-mean.ts';
 import type { EnvFile } from './env-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findOdd, unquoted } from '../domain/common/shown.ts';
-import type { Advice } from '../messages/advice.ts';
-import { ENVIRONMENT_FAULTS } from '../messages/configuration/environment.ts';
+import { findUnexpectedChar, stripQuotes } from '../domain/common/shown.ts';
+import type { Hint } from '../messages/advice.ts';
+import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -32,7 +32,7 @@ export type VariableName = (typeof VARIABLES)[number];
 
 export interface Variable {
   readonly value: string;
-  /** Where it was set, for problems. */
+  /** Where the variable was set, for error messages: a file path or `environment`. */
   readonly file: string;
   readonly line: number | null;
 }
@@ -44,42 +44,48 @@ export interface EnvSource {
   readonly parsed: EnvFile | null;
 }
 
-/** An empty value counts as none: a line of the example that was not filled in. */
+/**
+ * Collects the known variables. An empty value counts as unset, because it is usually an unfilled line from the example
+ * file.
+ */
 export function collectVariables(environment: Environment, source: EnvSource): Variables {
-  const found = new Map<VariableName, Variable>();
+  const variables = new Map<VariableName, Variable>();
   for (const name of VARIABLES) {
-    const set = valueOf(environment[name]);
-    const written = valueOf(source.parsed?.values.get(name));
-    if (set !== '') found.set(name, { value: set, file: 'environment', line: null });
-    else if (written !== '') {
-      found.set(name, { value: written, file: source.file, line: source.parsed?.lines.get(name) ?? null });
+    const fromEnvironment = normalizeValue(environment[name]);
+    const fromFile = normalizeValue(source.parsed?.values.get(name));
+    if (fromEnvironment !== '') variables.set(name, { value: fromEnvironment, file: 'environment', line: null });
+    else if (fromFile !== '') {
+      variables.set(name, { value: fromFile, file: source.file, line: source.parsed?.lines.get(name) ?? null });
     }
   }
-  return found;
+  return variables;
 }
 
-/** Quotation marks are kept by `docker --env-file` and by a word processor; none of our values has any. */
-function valueOf(text: string | undefined): string {
-  return unquoted(plainText(text ?? '').trim());
+/**
+ * Trims a value and removes surrounding quotes, which `docker --env-file` and word processors leave in place. No valid
+ * value contains quotes.
+ */
+function normalizeValue(text: string | undefined): string {
+  return stripQuotes(normalizeWhitespace(text ?? '').trim());
 }
 
-/** Names in `.env` that look like a slip for one of ours, and any other one that has our prefix. */
-export function findUnknownVariables(source: EnvSource, others: readonly string[]): readonly ConfigProblem[] {
+/** Reports unknown names in `.env` that resemble a known variable or start with `LOCKSTEP_`, `SLACK_` or `DISCORD_`. */
+export function findUnknownVariables(source: EnvSource, extraNames: readonly string[]): readonly ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   for (const [name, line] of source.parsed?.lines ?? []) {
-    if (VARIABLES.some((known) => known === name) || others.includes(name)) continue;
-    const nearest = findNearest(name, VARIABLES);
+    if (VARIABLES.some((known) => known === name) || extraNames.includes(name)) continue;
+    const nearest = findClosestName(name, VARIABLES);
     if (nearest === undefined && !/^(?:LOCKSTEP|SLACK|DISCORD)_/.test(name)) continue;
-    const advice = ENVIRONMENT_FAULTS.unknown(VARIABLES, nearest);
-    problems.push({ severity: 'error', file: source.file, line, where: name, ...advice });
+    const hint = ENVIRONMENT_ERRORS.unknown(VARIABLES, nearest);
+    problems.push({ severity: 'error', file: source.file, line, where: name, ...hint });
   }
   return problems;
 }
 
-type Parse<T> = (value: string) => Result<T, Advice>;
+type Parse<T> = (value: string) => Result<T, Hint>;
 
-/** The variable through its parser: null when it is not set or, after a report, when it is wrong. */
-export function checkVariable<T>(
+/** Parses a variable. Returns null if it is unset, or if it is invalid, in which case a problem is recorded. */
+export function parseVariable<T>(
   variables: Variables,
   name: VariableName,
   parse: Parse<T>,
@@ -93,55 +99,63 @@ export function checkVariable<T>(
   return null;
 }
 
-/** A comma or a backslash comes along from lists and scripts, and Slack would only say that the token is invalid. */
-const NOT_IN_TOKENS = /[^\w.%+/=-]/u;
+/**
+ * Characters that never occur in a token. A stray comma or backslash is easily copied from a list or script, and Slack
+ * would only report an invalid token.
+ */
+const INVALID_TOKEN_CHARACTER = /[^\w.%+/=-]/u;
 
-/** https://docs.slack.dev/authentication/tokens: bot tokens begin with xoxb-, app-level tokens with xapp-. */
+/**
+ * Creates a parser for bot tokens (`xoxb-`) or app-level tokens (`xapp-`): https://docs.slack.dev/authentication/tokens
+ */
 export function parseSlackToken(prefix: 'xoxb-' | 'xapp-'): Parse<string> {
   return (value) => {
-    const isWhole = value.length >= 15;
-    if (value.startsWith(prefix) && isWhole && !NOT_IN_TOKENS.test(value)) return ok(value);
-    const other = prefix === 'xoxb-' ? 'xapp-' : 'xoxb-';
-    if (value.startsWith(other)) return err(ENVIRONMENT_FAULTS.slackSwapped(prefix, other));
-    if (value.startsWith(prefix) && !isWhole) return err(ENVIRONMENT_FAULTS.slackShort(prefix));
-    return err(ENVIRONMENT_FAULTS.slackToken(prefix, findOdd(value, NOT_IN_TOKENS)));
+    const isLongEnough = value.length >= 15;
+    if (value.startsWith(prefix) && isLongEnough && !INVALID_TOKEN_CHARACTER.test(value)) return ok(value);
+    const otherPrefix = prefix === 'xoxb-' ? 'xapp-' : 'xoxb-';
+    if (value.startsWith(otherPrefix)) return err(ENVIRONMENT_ERRORS.slackSwapped(prefix, otherPrefix));
+    if (value.startsWith(prefix) && !isLongEnough) return err(ENVIRONMENT_ERRORS.slackShort(prefix));
+    return err(ENVIRONMENT_ERRORS.slackToken(prefix, findUnexpectedChar(value, INVALID_TOKEN_CHARACTER)));
   };
 }
 
-/** "Basic Information", "App Credentials": 32 hexadecimal digits (https://docs.slack.dev/authentication/verifying-requests-from-slack). */
-export function parseSigningSecret(value: string): Result<string, Advice> {
+/**
+ * Parses the Slack signing secret, 32 hexadecimal digits found under "Basic Information", "App Credentials"
+ * (https://docs.slack.dev/authentication/verifying-requests-from-slack).
+ */
+export function parseSigningSecret(value: string): Result<string, Hint> {
   if (/^[0-9a-f]{32}$/i.test(value)) return ok(value);
-  return err(ENVIRONMENT_FAULTS.signingSecret(findOdd(value)));
+  return err(ENVIRONMENT_ERRORS.signingSecret(findUnexpectedChar(value)));
 }
 
-export function parsePort(value: string): Result<number, Advice> {
+export function parsePort(value: string): Result<number, Hint> {
   const port = /^\d{1,5}$/.test(value) ? Number(value) : 0;
   if (port >= 1 && port <= 65_535) return ok(port);
-  return err(ENVIRONMENT_FAULTS.port(value));
+  return err(ENVIRONMENT_ERRORS.port(value));
 }
 
-/** An address of this machine, or a name that leads to one. */
-export function parseListenHost(value: string): Result<string, Advice> {
+/** Parses the IP address or host name to listen on. */
+export function parseListenHost(value: string): Result<string, Hint> {
   if (isIP(value) !== 0 || /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/i.test(value)) return ok(value);
-  return err(ENVIRONMENT_FAULTS.listen(value));
+  return err(ENVIRONMENT_ERRORS.listen(value));
 }
 
-/** Three parts between dots; a prefix `Bot ` is the client's business. */
-export function parseDiscordToken(value: string): Result<string, Advice> {
+/** Parses a Discord bot token: three dot-separated parts, without the `Bot ` prefix that the client adds. */
+export function parseDiscordToken(value: string): Result<string, Hint> {
   if (/^[\w-]{15,}\.[\w-]{4,}\.[\w-]{15,}$/.test(value)) return ok(value);
-  return err(ENVIRONMENT_FAULTS.discordToken(findOdd(value)));
+  return err(ENVIRONMENT_ERRORS.discordToken(findUnexpectedChar(value)));
 }
 
-export function parseSnowflake(value: string): Result<string, Advice> {
+export function parseSnowflake(value: string): Result<string, Hint> {
   if (/^\d{5,20}$/.test(value)) return ok(value);
-  return err(ENVIRONMENT_FAULTS.server(value));
+  return err(ENVIRONMENT_ERRORS.server(value));
 }
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type ConfiguredLogLevel = (typeof LEVELS)[number];
 
-export function parseLogLevel(value: string): Result<ConfiguredLogLevel, Advice> {
+export function parseLogLevel(value: string): Result<ConfiguredLogLevel, Hint> {
   const level = LEVELS.find((known) => known === value.toLowerCase());
   if (level !== undefined) return ok(level);
-  return err(ENVIRONMENT_FAULTS.logLevel(value, LEVELS));
+  return err(ENVIRONMENT_ERRORS.logLevel(value, LEVELS));
 }

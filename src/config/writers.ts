@@ -1,44 +1,48 @@
 /**
- * Who may write the files that decide: who may write `clusters.yaml` may make himself an approver, who may write `known_hosts` may stand
- * between Lockstep and a member, and whoever may write a folder above them may put other files in their place. Everybody is refused; a
- * group that has other people in it is told. A group of one's own, Ubuntu's default, is neither.
+ * Checks who can write security-sensitive files. Write access to `clusters.yaml` lets a user become an approver, write
+ * access to `known_hosts` allows a man-in-the-middle attack, and write access to a parent directory allows replacing
+ * either file. A world-writable path is an error, and a path writable by a group with other members is a warning. A
+ * user's private group, the Ubuntu default, is accepted.
  */
 import { dirname } from 'node:path';
-import { writersAdvice } from '../messages/configuration/files.ts';
-import type { ConfigFiles, WriteFacts } from './files.ts';
+import { formatWritableByOthers } from '../messages/configuration/files.ts';
+import type { ConfigFiles, WriteAccess } from './files.ts';
 import type { ConfigProblem } from './problem.ts';
 
-export interface DecidingFile {
-  /** As it was named, for problems. */
+export interface SensitiveFile {
+  /** The path as the user wrote it, for error messages. */
   readonly file: string;
-  /** Absolute. */
+  /** Absolute path of the file. */
   readonly path: string;
 }
 
-export function findWriters(files: ConfigFiles, deciding: readonly DecidingFile[]): readonly ConfigProblem[] {
-  const seen = new Set<string>();
-  return deciding.flatMap(({ file, path }) =>
-    withFolders(path).flatMap((place) => {
-      if (seen.has(place)) return [];
-      seen.add(place);
-      const facts = files.writers(place);
-      const problem = facts === null ? null : problemOf(place, place === path, facts);
+export function findWriteAccessProblems(
+  files: ConfigFiles,
+  sensitiveFiles: readonly SensitiveFile[],
+): readonly ConfigProblem[] {
+  const checked = new Set<string>();
+  return sensitiveFiles.flatMap(({ file, path }) =>
+    listPathAndParents(path).flatMap((checkedPath) => {
+      if (checked.has(checkedPath)) return [];
+      checked.add(checkedPath);
+      const access = files.writers(checkedPath);
+      const problem = access === null ? null : toProblem(checkedPath, checkedPath === path, access);
       return problem === null ? [] : [{ ...problem, file, line: null, where: '' }];
     }),
   );
 }
 
-function withFolders(path: string): readonly string[] {
-  const above = dirname(path);
-  return above === path ? [path] : [path, ...withFolders(above)];
+function listPathAndParents(path: string): readonly string[] {
+  const parent = dirname(path);
+  return parent === path ? [path] : [path, ...listPathAndParents(parent)];
 }
 
-function problemOf(
-  place: string,
+function toProblem(
+  checkedPath: string,
   isFile: boolean,
-  { everybody, group, people }: WriteFacts,
+  { everybody, group, people }: WriteAccess,
 ): Pick<ConfigProblem, 'severity' | 'text' | 'next'> | null {
-  if (everybody) return { severity: 'error', ...writersAdvice(place, isFile, 'everybody') };
+  if (everybody) return { severity: 'error', ...formatWritableByOthers(checkedPath, isFile, 'everybody') };
   if (people?.length === 0) return null;
-  return { severity: 'warning', ...writersAdvice(place, isFile, { group, people }) };
+  return { severity: 'warning', ...formatWritableByOthers(checkedPath, isFile, { group, people }) };
 }

@@ -1,6 +1,6 @@
 /**
- * `clusters.yaml` as a tree with positions. Owns what YAML itself can get wrong, every error of it at once, and the parts of YAML
- * that this file does without (anchors, tags, several documents). Knows nothing of clusters.
+ * Parses `clusters.yaml` into a syntax tree with source positions. Reports all YAML syntax errors at once, and rejects
+ * the unsupported features: anchors, tags and multiple documents.
  */
 import {
   type Document,
@@ -13,141 +13,149 @@ import {
   visit,
   type YAMLError,
 } from 'yaml';
-import type { Place } from '../domain/common/text-file.ts';
+import type { TextPosition } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findOdd } from '../domain/common/shown.ts';
-import type { Advice } from '../messages/advice.ts';
-import { YAML_FAULTS } from '../messages/configuration/yaml.ts';
+import { findUnexpectedChar } from '../domain/common/shown.ts';
+import type { Hint } from '../messages/advice.ts';
+import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
 
-/** Collects the problems of one file while it is read. */
-export interface Reading {
+/** Collects the problems of one file while it is parsed and validated. */
+export interface ParseContext {
   readonly file: string;
   readonly lines: LineCounter;
   readonly problems: ConfigProblem[];
-  /** Apart, because a key may only seem missing where the YAML around it is broken. */
-  readonly absences: ConfigProblem[];
+  /**
+   * Errors about missing keys. They are kept separately, because a syntax error can make a key appear to be missing.
+   */
+  readonly missingKeys: ConfigProblem[];
 }
 
 export interface YamlDocument {
-  readonly reading: Reading;
-  /** The map at the top, or null when there is none to read. */
+  readonly reading: ParseContext;
+  /** The top-level map, or null if the document has none. */
   readonly root: Node | null;
-  /** Line of the first syntax error: what stands after it may have been misread. */
-  readonly brokenFrom: number | null;
+  /** Line of the first syntax error, or null. Content after that line may have been misparsed. */
+  readonly firstErrorLine: number | null;
 }
 
-/** `foreign`: places with bytes that are no UTF-8. In a comment they do no harm. */
-export function readYaml(file: string, text: string, foreign: readonly Place[] = []): YamlDocument {
+/** Parses YAML text. `foreign` lists the positions of invalid UTF-8 bytes, which are errors except in comments. */
+export function readYaml(file: string, text: string, foreign: readonly TextPosition[] = []): YamlDocument {
   const lines = new LineCounter();
-  const reading: Reading = { file, lines, problems: [], absences: [] };
-  const document = parse(text, reading);
-  if (document === null) return { reading, root: null, brokenFrom: 1 };
-  const causes = document.errors.length === 0 ? new Map<number, Advice>() : findCauses(text);
-  const seen = new Set<number>();
+  const context: ParseContext = { file, lines, problems: [], missingKeys: [] };
+  const document = parse(text, context);
+  if (document === null) return { reading: context, root: null, firstErrorLine: 1 };
+  const causes = document.errors.length === 0 ? new Map<number, Hint>() : findLikelyCauses(text);
+  const reportedLines = new Set<number>();
   for (const error of document.errors) {
-    const line = lineAt(reading, error.pos[0]);
-    // The first one of a line has the others in its wake.
-    if (!seen.has(line)) reportSyntax(reading, line, error, causes.get(line));
-    seen.add(line);
+    const line = getLineAt(context, error.pos[0]);
+    // Report only the first error on each line. Later errors on that line are usually caused by the first.
+    if (!reportedLines.has(line)) reportSyntax(context, line, error, causes.get(line));
+    reportedLines.add(line);
   }
-  for (const place of foreign) if (isInValue(reading, document, place)) reportForeign(reading, place);
-  refuseUnusedParts(reading, document);
-  const brokenFrom = document.errors.map((error) => lineAt(reading, error.pos[0]));
-  if (!isMap(document.contents) && brokenFrom.length === 0) reportTop(reading, document.contents === null);
+  for (const position of foreign) if (isInValue(context, document, position)) reportInvalidUtf8(context, position);
+  rejectUnsupportedFeatures(context, document);
+  const brokenFrom = document.errors.map((error) => getLineAt(context, error.pos[0]));
+  if (!isMap(document.contents) && brokenFrom.length === 0) reportInvalidRoot(context, document.contents === null);
   return {
-    reading,
+    reading: context,
     root: isMap(document.contents) ? document.contents : null,
-    brokenFrom: brokenFrom.length === 0 ? null : Math.min(...brokenFrom),
+    firstErrorLine: brokenFrom.length === 0 ? null : Math.min(...brokenFrom),
   };
 }
 
-/** Nesting without end exhausts the parser's stack; a file of clusters never needs it. */
-function parse(text: string, reading: Reading): Document.Parsed | null {
+/**
+ * Runs the YAML parser and returns null if it throws. Extremely deep nesting overflows its stack, and a valid file
+ * never needs such nesting.
+ */
+function parse(text: string, context: ParseContext): Document.Parsed | null {
   try {
     return parseDocument(text, {
-      lineCounter: reading.lines,
+      lineCounter: context.lines,
       prettyErrors: false,
-      // Reported by our own reader, which names both lines.
+      // `yaml-fields.ts` reports duplicate keys instead, with both line numbers.
       uniqueKeys: false,
       schema: 'core',
       version: '1.2',
     });
   } catch {
-    report(reading, 1, '', YAML_FAULTS.unreadable());
+    reportError(context, 1, '', YAML_ERRORS.unreadable());
     return null;
   }
 }
 
-function lineAt(reading: Reading, offset: number): number {
-  return Math.max(1, reading.lines.linePos(offset).line);
+function getLineAt(context: ParseContext, offset: number): number {
+  return Math.max(1, context.lines.linePos(offset).line);
 }
 
-export function lineOf(reading: Reading, node: Node | null, fallback: number): number {
-  return node?.range == null ? fallback : lineAt(reading, node.range[0]);
+export function getNodeLine(context: ParseContext, node: Node | null, fallback: number): number {
+  return node?.range == null ? fallback : getLineAt(context, node.range[0]);
 }
 
-export function report(reading: Reading, line: number, where: string, advice: Advice): void {
-  reading.problems.push({ severity: 'error', file: reading.file, line, where, ...advice });
+export function reportError(context: ParseContext, line: number, where: string, hint: Hint): void {
+  context.problems.push({ severity: 'error', file: context.file, line, where, ...hint });
 }
 
-export function reportAbsence(reading: Reading, line: number, where: string, advice: Advice): void {
-  reading.absences.push({ severity: 'error', file: reading.file, line, where, ...advice });
+export function reportMissing(context: ParseContext, line: number, where: string, hint: Hint): void {
+  context.missingKeys.push({ severity: 'error', file: context.file, line, where, ...hint });
 }
 
-export function warn(reading: Reading, line: number, where: string, advice: Advice): void {
-  reading.problems.push({ severity: 'warning', file: reading.file, line, where, ...advice });
+export function reportWarning(context: ParseContext, line: number, where: string, hint: Hint): void {
+  context.problems.push({ severity: 'warning', file: context.file, line, where, ...hint });
 }
 
-function isInValue(reading: Reading, document: Document.Parsed, { line }: Place): boolean {
+function isInValue(context: ParseContext, document: Document.Parsed, { line }: TextPosition): boolean {
   let isFound = false;
   visit(document, {
     Scalar(_key, node) {
       const [from, to] = node.range ?? [0, 0];
       if (!String(node.value).includes('\ufffd')) return;
-      if (lineAt(reading, from) <= line && line <= lineAt(reading, to)) isFound = true;
+      if (getLineAt(context, from) <= line && line <= getLineAt(context, to)) isFound = true;
     },
   });
   return isFound;
 }
 
-function reportForeign(reading: Reading, { line, column }: Place): void {
-  report(reading, line, '', YAML_FAULTS.foreign(column));
+function reportInvalidUtf8(context: ParseContext, { line, column }: TextPosition): void {
+  reportError(context, line, '', YAML_ERRORS.invalidEncoding(column));
 }
 
-/** What is no YAML because of a character that looks like one of its own. */
-const LOOK_ALIKE = /[\uff00-\uffef\u3001\u3002\u2010-\u201f\u2212\u00ab\u00bb]/;
+/** Characters that look like YAML punctuation but are not, such as full-width colons and typographic quotes. */
+const LOOKALIKE_PUNCTUATION = /[\uff00-\uffef\u3001\u3002\u2010-\u201f\u2212\u00ab\u00bb]/;
 
-/** What YAML's own words would not lead to, by line. */
-function findCauses(text: string): ReadonlyMap<number, Advice> {
-  const causes = new Map<number, Advice>();
+/**
+ * Finds likely causes of syntax errors that the parser's messages would not reveal, keyed by line: Markdown fences and
+ * look-alike characters.
+ */
+function findLikelyCauses(text: string): ReadonlyMap<number, Hint> {
+  const causes = new Map<number, Hint>();
   for (const [index, line] of text.split('\n').entries()) {
-    const odd = findOdd(line, LOOK_ALIKE);
-    if (/^\s*```/.test(line)) causes.set(index + 1, YAML_FAULTS.fence());
-    else if (odd !== null) causes.set(index + 1, YAML_FAULTS.lookAlike(odd));
+    const lookalike = findUnexpectedChar(line, LOOKALIKE_PUNCTUATION);
+    if (/^\s*```/.test(line)) causes.set(index + 1, YAML_ERRORS.fence());
+    else if (lookalike !== null) causes.set(index + 1, YAML_ERRORS.lookAlike(lookalike));
   }
   return causes;
 }
 
-function reportSyntax(reading: Reading, line: number, error: YAMLError, cause: Advice | undefined): void {
-  report(reading, line, '', cause ?? syntaxFault(error));
+function reportSyntax(context: ParseContext, line: number, error: YAMLError, cause: Hint | undefined): void {
+  reportError(context, line, '', cause ?? explainSyntaxError(error));
 }
 
-function syntaxFault({ code, message }: YAMLError): Advice {
-  if (code === 'TAB_AS_INDENT') return YAML_FAULTS.tab();
-  if (code === 'MULTIPLE_DOCS') return YAML_FAULTS.secondDocument();
-  return YAML_FAULTS.syntax(message.split('\n')[0] ?? '');
+function explainSyntaxError({ code, message }: YAMLError): Hint {
+  if (code === 'TAB_AS_INDENT') return YAML_ERRORS.tab();
+  if (code === 'MULTIPLE_DOCS') return YAML_ERRORS.secondDocument();
+  return YAML_ERRORS.syntax(message.split('\n')[0] ?? '');
 }
 
-function refuseUnusedParts(reading: Reading, document: Document.Parsed): void {
+function rejectUnsupportedFeatures(context: ParseContext, document: Document.Parsed): void {
   visit(document, (_key, node) => {
     if (!isNode(node)) return;
-    const line = lineOf(reading, node, 1);
-    if (isAlias(node)) report(reading, line, '', YAML_FAULTS.alias(node.source));
-    else if (node.anchor !== undefined) report(reading, line, '', YAML_FAULTS.anchor(node.anchor));
-    if (node.tag !== undefined) report(reading, line, '', YAML_FAULTS.tag(node.tag));
+    const line = getNodeLine(context, node, 1);
+    if (isAlias(node)) reportError(context, line, '', YAML_ERRORS.alias(node.source));
+    else if (node.anchor !== undefined) reportError(context, line, '', YAML_ERRORS.anchor(node.anchor));
+    if (node.tag !== undefined) reportError(context, line, '', YAML_ERRORS.tag(node.tag));
   });
 }
 
-function reportTop(reading: Reading, isEmpty: boolean): void {
-  report(reading, 1, '', YAML_FAULTS.top(isEmpty));
+function reportInvalidRoot(context: ParseContext, isEmpty: boolean): void {
+  reportError(context, 1, '', YAML_ERRORS.invalidTopLevel(isEmpty));
 }

@@ -1,46 +1,49 @@
-/** `zod` for the fields of a YAML file: the basic types as people write them, and each issue as a problem at its line. */
+/**
+ * `zod` helpers for YAML fields: lenient parsers for the basic types, and conversion of each validation issue to a
+ * problem with a line number.
+ */
 import { isAlias, isScalar } from 'yaml';
 import { z } from 'zod';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { unquoted } from '../domain/common/shown.ts';
-import type { Advice } from '../messages/advice.ts';
-import { type Found, YAML_FAULTS } from '../messages/configuration/yaml.ts';
-import { findNearest } from './did-you-mean.ts';
-import { report, reportAbsence, type Reading } from './yaml-document.ts';
-import { type Field, findField, textOf } from './yaml-fields.ts';
+import { stripQuotes } from '../domain/common/shown.ts';
+import type { Hint } from '../messages/advice.ts';
+import { type FoundYamlValue, YAML_ERRORS } from '../messages/configuration/yaml.ts';
+import { findClosestName } from './did-you-mean.ts';
+import { reportError, reportMissing, type ParseContext } from './yaml-document.ts';
+import { type Field, findField, getScalarText } from './yaml-fields.ts';
 
-/** Null after every issue was reported. */
-export function readField<Value>(reading: Reading, field: Field, schema: z.ZodType<Value>): Value | null {
-  const read = schema.safeParse(field.value);
-  if (read.success) return read.data;
-  for (const issue of read.error.issues) reportIssue(reading, field, issue);
+/** Validates a field against a schema. On failure, reports every issue and returns null. */
+export function validateField<Value>(parseContext: ParseContext, field: Field, schema: z.ZodType<Value>): Value | null {
+  const result = schema.safeParse(field.value);
+  if (result.success) return result.data;
+  for (const issue of result.error.issues) reportIssue(parseContext, field, issue);
   return null;
 }
 
-function reportIssue(reading: Reading, top: Field, issue: z.core.$ZodIssue): void {
-  const field = findField(top, ...issue.path);
+function reportIssue(parseContext: ParseContext, root: Field, issue: z.core.$ZodIssue): void {
+  const field = findField(root, ...issue.path);
   if (field === undefined) {
-    const { line, where } = findField(top, ...issue.path.slice(0, -1)) ?? top;
-    reportAbsence(reading, line, where, YAML_FAULTS.missingKey(String(issue.path.at(-1))));
+    const { line, where } = findField(root, ...issue.path.slice(0, -1)) ?? root;
+    reportMissing(parseContext, line, where, YAML_ERRORS.missingKey(String(issue.path.at(-1))));
   } else if (issue.code === 'unrecognized_keys') {
-    const known = issue.message.split(' ');
+    const validKeys = issue.message.split(' ');
     for (const key of issue.keys) {
       const { line, where } = findField(field, key) ?? field;
-      report(reading, line, where, YAML_FAULTS.unknownKey(key, known, findNearest(key, known)));
+      reportError(parseContext, line, where, YAML_ERRORS.unknownKey(key, validKeys, findClosestName(key, validKeys)));
     }
   } else if (!isAlias(field.value)) {
-    // An alias was refused with the document.
-    report(reading, field.line, field.where, adviceOf(issue, foundIn(field.value)));
+    // Aliases are skipped because `readYaml` has already reported them.
+    reportError(parseContext, field.line, field.where, explainIssue(issue, describeValue(field.value)));
   }
 }
 
-function adviceOf(issue: z.core.$ZodIssue, found: Found): Advice {
+function explainIssue(issue: z.core.$ZodIssue, found: FoundYamlValue): Hint {
   if (issue.code === 'custom') return { text: issue.message, next: String(issue.params?.['next']) };
   if (issue.code !== 'invalid_type') throw new Error(`no advice for an issue of the kind ${issue.code}`);
-  return issue.expected === 'array' ? YAML_FAULTS.noList(found) : YAML_FAULTS.noMap(found);
+  return issue.expected === 'array' ? YAML_ERRORS.expectedList(found) : YAML_ERRORS.expectedMap(found);
 }
 
-/** A map with known keys. The issue of an unknown one has them as its message. */
+/** Schema for a map with a fixed set of keys. The issue for an unknown key carries the valid keys as its message. */
 export function section<Shape extends z.ZodRawShape>(shape: Shape): z.ZodType<z.output<z.ZodObject<Shape>>> {
   return z
     .map(z.string(), z.unknown())
@@ -48,78 +51,86 @@ export function section<Shape extends z.ZodRawShape>(shape: Shape): z.ZodType<z.
     .pipe(z.strictObject(shape, Object.keys(shape).join(' ')));
 }
 
-/** Of a section that may be left out: then each of its keys has its default. */
+/** Makes a section optional. If it is omitted, each of its keys takes its default. */
 export function orDefaults<Value>(schema: z.ZodType<Value>): z.ZodType<Value> {
   return schema.prefault(new Map());
 }
 
-function parsed<From, Value>(from: z.ZodType<From>, parse: (value: From) => Result<Value, Advice>): z.ZodType<Value> {
+function withParser<From, Value>(from: z.ZodType<From>, parse: (value: From) => Result<Value, Hint>): z.ZodType<Value> {
   return from.transform((input, context) => {
-    const read = parse(input);
-    if (read.ok) return read.value;
-    context.issues.push({ code: 'custom', input, message: read.error.text, params: { next: read.error.next } });
+    const result = parse(input);
+    if (result.ok) return result.value;
+    context.issues.push({ code: 'custom', input, message: result.error.text, params: { next: result.error.next } });
     return z.NEVER;
   });
 }
 
-/** One line. The lines of a folded text are joined, and typographic quotation marks count as quotation marks. */
-export const TEXT: z.ZodType<string> = parsed(z.unknown(), (value) => {
-  const written = isScalar(value) ? textOf(value) : null;
-  if (written === null) return err(YAML_FAULTS.noText(foundIn(value), torn(value)));
-  const line = unquoted(written.trim().replace(/\s*\n\s*/g, ' '));
+/**
+ * Schema for a single line of text. Multi-line text is joined, and surrounding quotes are removed, including
+ * typographic ones.
+ */
+export const TEXT: z.ZodType<string> = withParser(z.unknown(), (value) => {
+  const raw = isScalar(value) ? getScalarText(value) : null;
+  if (raw === null) return err(YAML_ERRORS.expectedString(describeValue(value), recoverSplitValue(value)));
+  const line = stripQuotes(raw.trim().replace(/\s*\n\s*/g, ' '));
   // oxlint-disable-next-line no-control-regex -- control characters are what is refused
-  return line === '' || /[\u0000-\u001f\u007f]/.test(line) ? err(YAML_FAULTS.emptyText()) : ok(line);
+  return line === '' || /[\u0000-\u001f\u007f]/.test(line) ? err(YAML_ERRORS.emptyText()) : ok(line);
 });
 
-export function textAs<Value>(parse: (text: string) => Result<Value, Advice>): z.ZodType<Value> {
-  return parsed(TEXT, parse);
+export function textAs<Value>(parse: (text: string) => Result<Value, Hint>): z.ZodType<Value> {
+  return withParser(TEXT, parse);
 }
 
-/** `[slack: U01ALICE]`: the blank makes a map of it. */
-function torn(value: unknown): string | null {
+/** Recovers the intended text when a stray space turns a value into a map, as in `[slack: U01ALICE]`. */
+function recoverSplitValue(value: unknown): string | null {
   if (!(value instanceof Map) || value.size !== 1) return null;
   const pairs: ReadonlyMap<unknown, unknown> = value;
   const [key, node] = [...pairs].flat();
-  const text = isScalar(node) ? textOf(node) : null;
+  const text = isScalar(node) ? getScalarText(node) : null;
   return text === null ? null : JSON.stringify(`${String(key)}:${text}`).slice(1, -1);
 }
 
 const YES_OR_NO = z.stringbool({ truthy: ['true', 'yes', 'on'], falsy: ['false', 'no', 'off'] });
 
-/** Also in quotes, as templates write it, and in the words of YAML 1.1. */
-export const FLAG: z.ZodType<boolean> = parsed(z.unknown(), (value) => {
-  const read = YES_OR_NO.safeParse(isScalar(value) ? unquoted(String(value.value).trim()) : null);
-  return read.success ? ok(read.data) : err(YAML_FAULTS.noFlag(foundIn(value)));
+/**
+ * Schema for a boolean. Also accepts quoted values, as templates produce them, and the YAML 1.1 forms yes, no, on and
+ * off.
+ */
+export const FLAG: z.ZodType<boolean> = withParser(z.unknown(), (value) => {
+  const result = YES_OR_NO.safeParse(isScalar(value) ? stripQuotes(String(value.value).trim()) : null);
+  return result.success ? ok(result.data) : err(YAML_ERRORS.expectedBoolean(describeValue(value)));
 });
 
-/** Also in quotes. */
-export function integer(least: number, most: number): z.ZodType<number> {
-  const within = z.int().min(least).max(most);
-  return parsed(z.unknown(), (value) => {
-    const written = isScalar(value) ? value.value : null;
-    const read = within.safeParse(
-      typeof written === 'string' && /^\s*\d{1,9}\s*$/.test(written) ? Number(written) : written,
-    );
-    return read.success ? ok(read.data) : err(YAML_FAULTS.noNumber(foundIn(value), { least, most }));
+/** Schema for an integer within bounds. Also accepts a quoted number. */
+export function integer(min: number, max: number): z.ZodType<number> {
+  const boundedInt = z.int().min(min).max(max);
+  return withParser(z.unknown(), (value) => {
+    const raw = isScalar(value) ? value.value : null;
+    const result = boundedInt.safeParse(typeof raw === 'string' && /^\s*\d{1,9}\s*$/.test(raw) ? Number(raw) : raw);
+    return result.success
+      ? ok(result.data)
+      : err(YAML_ERRORS.expectedInteger(describeValue(value), { least: min, most: max }));
   });
 }
 
-/** What a person wrote. */
-function foundIn(written: unknown): Found {
-  if (written instanceof Map) return { kind: 'map' };
-  if (Array.isArray(written)) return { kind: 'list' };
-  if (!isScalar(written)) return { kind: 'other' };
-  const { value, source } = written;
+/** Describes the value that the user wrote, for error messages. */
+function describeValue(raw: unknown): FoundYamlValue {
+  if (raw instanceof Map) return { kind: 'map' };
+  if (Array.isArray(raw)) return { kind: 'list' };
+  if (!isScalar(raw)) return { kind: 'other' };
+  const { value, source } = raw;
   if (typeof value === 'string') return { kind: 'text', text: value };
   if (typeof value !== 'number' && typeof value !== 'boolean') return { kind: 'other' };
   return { kind: 'value', text: source ?? String(value) };
 }
 
-/** Undefined where it can't be read: `readField` tells why. */
-export function valueOf<Value>(field: Field | undefined, schema: z.ZodType<Value>): Value | undefined {
+/**
+ * Parses a field without reporting problems. Returns undefined if it is invalid; `validateField` reports the reason.
+ */
+export function tryParseField<Value>(field: Field | undefined, schema: z.ZodType<Value>): Value | undefined {
   return schema.safeParse(field?.value).data;
 }
 
-export function itemsOf<Value>(field: Field | undefined, schema: z.ZodType<Value>): readonly Value[] {
-  return (field?.items ?? []).map((item) => valueOf(item, schema)).filter((value) => value !== undefined);
+export function parseValidItems<Value>(field: Field | undefined, schema: z.ZodType<Value>): readonly Value[] {
+  return (field?.items ?? []).map((item) => tryParseField(item, schema)).filter((value) => value !== undefined);
 }

@@ -1,6 +1,7 @@
 /**
- * The `data` of an outgoing message: the contract that other programs rely on (console `--json`). Anything unknown is null,
- * never absent. Integers are counts; `at` and `expiresAt` are ISO-8601 UTC with ms.
+ * The `data` field of an outgoing message. This is the public contract that other programs rely on (console `--json`).
+ * Unknown values are null, never omitted. Integers are counts. `at` and `expiresAt` are ISO 8601 UTC timestamps with
+ * milliseconds.
  */
 import type { FindingKind } from './finding/finding-kinds.ts';
 import type { Severity } from './finding/finding.ts';
@@ -12,7 +13,7 @@ import type { ProblemCode } from './common/problem.ts';
 import type { RunState, StepState } from './run/run.ts';
 import type { MemberState, TimelineKind } from './timeline/timeline.ts';
 
-export type DaemonWord = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
+export type DaemonStateData = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
 
 export interface StatusData {
   readonly kind: 'status';
@@ -29,11 +30,11 @@ export interface StatusData {
     readonly reachable: boolean;
     readonly version: string | null;
     readonly revision: string | null;
-    /** Of the installed binary, never the row's. */
+    /** The API extension count of the installed binary, not the count recorded in the member's row. */
     readonly extensions: number | null;
     readonly schema: number | null;
     readonly row: { readonly schema: number; readonly apiExtensions: number } | null;
-    readonly daemon: DaemonWord;
+    readonly daemon: DaemonStateData;
     readonly instances: number | null;
   }[];
 }
@@ -70,7 +71,10 @@ export interface CheckData {
   readonly reasons: readonly string[];
 }
 
-/** `upgrade --dry-run`. `hold` is null where the version is not known before the download; `channel` is null where it stays. */
+/**
+ * Output of `upgrade --dry-run`. `hold` is null if the version is unknown before the download. `channel` is null if the
+ * channel does not change.
+ */
 export interface UpgradePreviewData {
   readonly kind: 'upgrade-preview';
   readonly cluster: string;
@@ -88,7 +92,7 @@ export interface PlanData {
   readonly strategy: Strategy;
   readonly digest: string;
   readonly expiresAt: string | null;
-  /** When it begins; null where that is with its approval. */
+  /** The scheduled start time, or null if the run starts on approval. */
   readonly startsAt: string | null;
   readonly recommended: boolean;
   readonly alternatives: readonly { readonly strategy: Strategy; readonly possible: boolean; readonly why: string }[];
@@ -98,14 +102,14 @@ export interface PlanData {
     readonly text: string;
     readonly effect: StepEffect;
   }[];
-  /** Instances that LXD will start by itself when it becomes ready; null when that could not be read. */
+  /** Instances that LXD will start automatically when it becomes ready. Null if they could not be read. */
   readonly starts:
     | readonly {
         readonly member: string;
         readonly instances: readonly string[];
-        /** So many more are known. */
+        /** The number of further instances that are known but not listed. */
         readonly more: number;
-        /** There may be others. */
+        /** Whether the probe's list was truncated, so that more instances may exist. */
         readonly cut: boolean;
       }[]
     | null;
@@ -117,24 +121,24 @@ export interface RefusalData {
   readonly reasons: readonly {
     readonly code: RefusalCode;
     readonly text: string;
-    /** Principals who may. */
+    /** The principals who are authorized for the refused action. */
     readonly named?: readonly string[];
   }[];
   readonly next: string;
 }
 
-/** A copy of a member's database directory, as the step that made it said. */
+/** A backup of a member's database directory, as reported by the step that created it. */
 export interface BackupData {
   readonly member: string;
-  /** On that member. */
+  /** The path on the member. */
   readonly path: string;
   readonly bytes: number;
   readonly sha256: string;
-  /** False: made while the daemon may have been running, evidence only. */
+  /** False if the daemon may have been running during the backup, which is then usable only as evidence. */
   readonly restorable: boolean;
-  /** When it was made. */
+  /** When the backup was created. */
   readonly at: string | null;
-  /** When policy took it away. */
+  /** When the retention policy removed the backup. */
   readonly prunedAt: string | null;
 }
 
@@ -144,11 +148,10 @@ export interface RunData {
   readonly cluster: string;
   readonly strategy: Strategy;
   readonly state: RunState;
-  /** When it is to begin, or was; null where that is with its approval. */
+  /** The scheduled start time, which may be in the past. Null if the run starts on approval. */
   readonly startsAt: string | null;
   readonly steps: readonly { readonly id: string; readonly member: string; readonly state: StepState }[];
-  /** Only for `runs <id>`. */
-  /** Of `runs <id>`: copies that its steps made. */
+  /** The backups that the run's steps created. Like `outputs`, present only for `runs <id>`. */
   readonly backups?: readonly BackupData[];
   readonly outputs?: readonly { readonly id: string; readonly member: string; readonly text: string | null }[];
 }
@@ -203,7 +206,7 @@ export interface IncidentData {
   readonly mitigatedBy: string | null;
   readonly resolvedAt: string | null;
   readonly resolvedBy: string | null;
-  /** How often it was opened again. */
+  /** The number of times the incident was reopened. */
   readonly reopens: number;
   readonly summary: string | null;
   readonly runs: readonly string[];
@@ -217,11 +220,14 @@ export interface IncidentsData {
 
 export interface TimelineData {
   readonly kind: 'timeline';
-  /** By when they happened; a late one stands where it belongs. */
+  /** Sorted by when they happened, not by when they were recorded. */
   readonly entries: readonly {
     readonly sequence: number;
     readonly happenedAt: string;
-    /** Last seen not to be so yet, where a probe tells; null where the moment itself is known. */
+    /**
+     * For a change detected by a probe, the last time that the previous state was observed. Null if the exact time is
+     * known.
+     */
     readonly since: string | null;
     readonly recordedAt: string;
     readonly kind: TimelineKind;
@@ -236,7 +242,7 @@ export interface TimelineData {
     readonly members: readonly string[] | null;
     readonly corrects: number | null;
     readonly correctedBy: readonly number[];
-    /** Of an entry that opens an incident: numbers of those before it that led to it. */
+    /** For an entry that opens an incident, the sequence numbers of the earlier entries that led up to it. */
     readonly includes: readonly number[] | null;
     readonly author: string | null;
     readonly link: string | null;
@@ -246,27 +252,27 @@ export interface TimelineData {
 
 export interface WatchData {
   readonly kind: 'watch';
-  /** In the order of the configuration. */
+  /** In configuration order. */
   readonly clusters: readonly {
     readonly cluster: string;
     readonly on: boolean;
-    /** Null when off. */
+    /** Null if monitoring is off. */
     readonly everySeconds: number | null;
-    /** Who said so; null while the configuration decides. */
+    /** Who overrode the monitoring setting. Null if the configured value applies. */
     readonly setBy: string | null;
-    /** Null when nothing is muted. */
+    /** Null if alerts are not muted. */
     readonly mutedUntil: string | null;
     readonly lastLookAt: string | null;
-    /** Something was told and is not over. */
+    /** Whether an alert was sent and has not cleared yet. */
     readonly inTrouble: boolean;
-    /** Sightings that the second look did not confirm. */
+    /** The number of suspected problems that a second probe did not confirm. */
     readonly flaps: number;
     /** The cluster's open incident. */
     readonly incident: string | null;
   }[];
 }
 
-export type Data =
+export type JsonOutput =
   | StatusData
   | ExplanationData
   | CheckData

@@ -1,4 +1,4 @@
-/** What the engine is given by the composition root. Types alone. */
+/** Types for the dependencies that the composition root passes to the engine. */
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { ClusterName, MemberName, RunId } from '../domain/common/ids.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
@@ -6,31 +6,34 @@ import type { PlanStep } from '../domain/plan/step.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { ApprovalScope, ApprovalStatus } from '../domain/run/admission.ts';
-import type { StepSays } from '../domain/message-params/step.ts';
+import type { StepNote } from '../domain/message-params/step.ts';
 import type { Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import type { Failpoints } from './failpoints.ts';
-import type { Markers } from './lease/client.ts';
+import type { LeaseClient } from './lease/client.ts';
 
-/** What a member's answer to a step means. */
+/** The interpreted result of a step's script. */
 export interface StepVerdict {
   readonly kind: 'done' | 'failed' | 'unknown';
-  readonly note: StepSays;
+  readonly note: StepNote;
 }
 
-/** What a look at a member says of a step whose outcome was lost. */
-export interface LookVerdict {
+/** The result of a postcondition check for a step whose outcome is unknown. */
+export interface PostconditionResult {
   readonly kind: 'done' | 'not-done' | 'unknown';
-  readonly note: StepSays;
+  readonly note: StepNote;
 }
 
-/** The step catalogue as the engine needs it. The texts of steps themselves are in the run: what was approved is what is sent. */
-export interface Catalogue {
+/**
+ * The engine's interface to the step types. Step scripts are stored in the run instead, so that the approved script is
+ * the one that is sent.
+ */
+export interface StepCatalog {
   readStep(step: PlanStep, stdout: Uint8Array, exitCode: number): StepVerdict;
-  /** Read-only text that tells whether the step's effect is there. */
-  lookText(step: PlanStep): string;
-  readLook(step: PlanStep, stdout: Uint8Array, exitCode: number): LookVerdict;
+  /** Builds a read-only script that checks whether the step has taken effect. */
+  buildCheckScript(step: PlanStep): string;
+  readCheck(step: PlanStep, stdout: Uint8Array, exitCode: number): PostconditionResult;
 }
 
 export interface RunnerDeps {
@@ -39,8 +42,8 @@ export interface RunnerDeps {
   readonly prober: {
     probe(cluster: ClusterConfig, options?: { readonly timeoutMs?: number }): Promise<ClusterObservation>;
   };
-  readonly catalogue: Catalogue;
-  readonly markers: Markers;
+  readonly catalog: StepCatalog;
+  readonly leaseClient: LeaseClient;
   readonly releases: ReleaseTable;
   readonly findCluster: (name: ClusterName) => ClusterConfig | undefined;
   readonly clock: Clock;
@@ -48,24 +51,30 @@ export interface RunnerDeps {
   readonly log: Log;
   readonly codeVersion: string;
   readonly failpoints: Failpoints;
-  /** Judges the run's approvals by the roles of this moment. */
+  /** Evaluates the run's approvals against the current roles. */
   readonly checkApprovals: (run: Run, scope: ApprovalScope) => Promise<ApprovalStatus>;
-  /** Called after each commit that changed what cards show. */
+  /** Called after each commit that changes the content of a card. */
   readonly onChange: () => void;
-  /** Says something in the threads of the run's cards at once, where nothing can be written down. Never throws. */
-  readonly tell: (run: RunId, words: string) => void;
-  /** Nobody works on that run any longer, and not even that could be written: only another process can take it up. */
-  readonly onStranded: (run: RunId) => void;
+  /** Posts a message to the threads of the run's cards immediately, without writing to the database. Never throws. */
+  readonly notify: (run: RunId, message: string) => void;
+  /**
+   * Called when a run's worker has failed and the failure could not be recorded. Only a new process can recover the
+   * run.
+   */
+  readonly onOrphaned: (run: RunId) => void;
 }
 
 export interface ResumeRequest {
   readonly run: RunId;
   readonly verdict: 'retry' | 'done';
-  /** Null means every step that failed or is unknown. */
+  /** The step ID, or null for every step that failed or has an unknown outcome. */
   readonly step: string | null;
   readonly member: MemberName | null;
-  /** As described. */
+  /** Display name of the user who made the decision. */
   readonly by: string;
-  /** Set for a person whose word counts only for what the verification asks for again: another one may be open by now. */
+  /**
+   * Set if the user may override only steps that verification checks again. The engine enforces this too, because a
+   * different step may be open by now.
+   */
   readonly onlyLight?: true;
 }

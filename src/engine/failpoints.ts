@@ -1,6 +1,6 @@
 /**
- * Named places at which a test may interrupt the engine: between what is committed and what is done. Inert unless armed, and armed
- * only on the object that was passed in; there is no global switch.
+ * Named points between commits and side effects at which a test can interrupt the engine. A failpoint does nothing
+ * unless it is armed on the instance that was passed to the engine. There is no global switch.
  */
 export const FAILPOINTS = [
   'after-marker',
@@ -20,13 +20,16 @@ interface FailpointStep {
   readonly member: string;
 }
 
-/** `step` is null at a failpoint of the run as a whole. */
+/** `step` is null for a failpoint that applies to the whole run. */
 type FailpointAction = (step: FailpointStep | null) => void | Promise<void>;
 
 export interface Failpoints {
-  /** Called by the engine at that place. */
+  /** Called by the engine when it reaches the failpoint. */
   hit(name: Failpoint, step?: FailpointStep): Promise<void>;
-  /** Run `action` each time the place is reached, until disarmed: throw to crash there, never resolve to hang. */
+  /**
+   * Runs `action` each time the failpoint is reached, until it is disarmed. Throw to simulate a crash, or never resolve
+   * to simulate a hang.
+   */
   arm(name: Failpoint, action: FailpointAction): void;
   disarm(name: Failpoint): void;
 }

@@ -1,19 +1,19 @@
 /**
- * What one run leaves in the store: changes of its state, entries of the timeline, and the milestones in the thread of its cards.
- * Owns the publishing; decides nothing about the run.
+ * Writes one run's state changes and timeline entries to the database, and publishes milestones in the threads of its
+ * cards. The journal makes no decisions about the run.
  */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { Sighting } from '../domain/run/state-observation.ts';
+import type { StateObservation } from '../domain/run/state-observation.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/message-params/run.ts';
+import type { RunEvent } from '../domain/message-params/run.ts';
 import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
-import type { StateChange, Undone } from '../ports/store.ts';
-import { runWords } from '../messages/runs/run.ts';
+import type { StateChange, RolledBackRun } from '../ports/store.ts';
+import { formatRunEvents } from '../messages/runs/run.ts';
 import type { RunnerDeps } from './deps.ts';
 
 const ACTOR = 'lockstep';
 
-/** Shown in the thread, besides the line that ends a stage. */
+/** Kinds of entries that are posted in the thread, in addition to the entry that completes each stage. */
 const MILESTONES: ReadonlySet<TimelineKind> = new Set([
   'run-started',
   'run-stale',
@@ -28,39 +28,45 @@ interface EntryDetails {
   readonly member?: MemberName;
   readonly evidence?: string | null;
   readonly actor?: string;
-  /** What the step saw of its member. */
-  readonly sighting?: Sighting | null;
+  /** The member state that the step proved. */
+  readonly stateObservation?: StateObservation | null;
 }
 
-interface Move {
+interface RunTransition {
   readonly to: Exclude<RunState, 'running'>;
   readonly from: readonly RunState[];
-  readonly explanation?: readonly RunSays[] | null;
-  /** Why the run's incident is mitigated by it. */
+  readonly explanation?: readonly RunEvent[] | null;
+  /** If set, the transition also marks the run's incident as mitigated, with this reason. */
   readonly mitigates?: string | null;
-  /** The run that this one undid, marked with it. */
-  readonly undoes?: Undone | null;
+  /** The run that this run rolled back. It is marked `rolled-back` in the same commit. */
+  readonly undoes?: RolledBackRun | null;
   readonly entries: readonly NewTimelineEntry[];
 }
 
-interface Moved {
-  /** False when the run was in none of the states that the change starts from. */
-  readonly hasMoved: boolean;
-  /** As it is now. */
+interface TransitionResult {
+  /** False if the run was not in any of the `from` states. */
+  readonly hasChanged: boolean;
+  /** The run's current state, whether or not it changed. */
   readonly run: Run;
 }
 
 export interface Journal {
-  /** Its text is made now: an entry is read as it was written. */
-  entry(kind: TimelineKind, says: RunSays | readonly RunSays[], details?: EntryDetails): NewTimelineEntry;
-  /** The run as the store has it now. Others write to it, too: steps that go side by side, and a person who asks to abort. */
+  /** Builds a timeline entry. Its text is formatted now, so it keeps the wording of the time it was written. */
+  entry(kind: TimelineKind, events: RunEvent | readonly RunEvent[], details?: EntryDetails): NewTimelineEntry;
+  /** Reloads the run from the database. Parallel steps and abort requests also modify it. */
   read(): Promise<Run>;
-  move(move: Move): Promise<Moved>;
-  /** For the admission check alone. From `running` it counts as a recovery after a crash. */
-  enterRunning(move: { readonly from: RunState; readonly entries: readonly NewTimelineEntry[] }): Promise<Moved>;
-  /** Entries that belong to no change of the run. */
+  transition(change: RunTransition): Promise<TransitionResult>;
+  /**
+   * Moves the run to `running`. Only the admission check may call this. A transition from `running` counts as a resume
+   * after a crash.
+   */
+  enterRunning(change: {
+    readonly from: RunState;
+    readonly entries: readonly NewTimelineEntry[];
+  }): Promise<TransitionResult>;
+  /** Appends timeline entries without changing the run. */
   note(entries: readonly NewTimelineEntry[]): Promise<void>;
-  /** Milestones that have no card yet get one, and the outbox is woken. Safe to repeat. */
+  /** Creates cards for milestones that have none yet, and wakes the outbox. Idempotent. */
   publish(): Promise<void>;
 }
 
@@ -72,40 +78,40 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
     for (const entry of await store.listTimeline({ run: run.id, after: published })) {
       if (entry.sequence <= published) continue;
       published = entry.sequence;
-      if (isMilestone(entry)) await addCards(deps, run, entry);
+      if (isMilestone(entry)) await addMilestoneCards(deps, run, entry);
     }
     deps.onChange();
   }
 
-  async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<Moved> {
+  async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<TransitionResult> {
     const changed = await store.changeState({ ...change, run: run.id, at: clock.nowMs() });
     await publish();
-    return { hasMoved: changed.ok, run: changed.ok ? changed.value : changed.error };
+    return { hasChanged: changed.ok, run: changed.ok ? changed.value : changed.error };
   }
 
   return {
-    entry: (kind, said, { sighting = null, ...details } = {}) => {
-      const says = 'code' in said ? [said] : said;
+    entry: (kind, eventOrEvents, { stateObservation = null, ...details } = {}) => {
+      const events = 'code' in eventOrEvents ? [eventOrEvents] : eventOrEvents;
       return {
-        happenedAt: sighting?.at ?? clock.nowMs(),
+        happenedAt: stateObservation?.at ?? clock.nowMs(),
         kind,
         cluster: run.cluster,
         run: run.id,
         incident: run.incident,
         member: details.member ?? null,
         actor: details.actor ?? ACTOR,
-        text: runWords(says),
+        text: formatRunEvents(events),
         evidence: details.evidence ?? null,
-        ...(sighting === null ? {} : { state: sighting.state, since: sighting.since }),
-        says,
+        ...(stateObservation === null ? {} : { state: stateObservation.state, since: stateObservation.since }),
+        says: events,
       };
     },
     async read() {
-      const now = await store.findRun(run.id);
-      if (now === null) throw new Error(`run ${run.id} is not in the store`);
-      return now;
+      const current = await store.findRun(run.id);
+      if (current === null) throw new Error(`run ${run.id} is not in the store`);
+      return current;
     },
-    move: ({ to, from, explanation = null, mitigates = null, undoes = null, entries }) =>
+    transition: ({ to, from, explanation = null, mitigates = null, undoes = null, entries }) =>
       commit({
         from,
         to,
@@ -130,8 +136,11 @@ function isMilestone(entry: TimelineEntry): boolean {
   return MILESTONES.has(entry.kind) || (entry.kind === 'step-done' && entry.member === null);
 }
 
-/** One under each card of the run that everybody sees. The id is derived, so that doing it twice adds nothing. */
-async function addCards({ store }: RunnerDeps, run: Run, entry: TimelineEntry): Promise<void> {
+/**
+ * Adds a reply for the entry under each public card of the run. The card IDs are deterministic, so repeating the call
+ * adds nothing.
+ */
+async function addMilestoneCards({ store }: RunnerDeps, run: Run, entry: TimelineEntry): Promise<void> {
   const subject = { kind: 'timeline-entry', sequence: entry.sequence } as const;
   for (const card of await store.listCards({ kind: 'run', run: run.id })) {
     if (card.address.user !== null) continue;

@@ -1,80 +1,91 @@
-/** Where the work on a run has led, as a value. Nothing is sent or stored here: `end.ts` does that. */
+/**
+ * The outcome of executing a run, as a value. This module has no side effects: `completion/finish-run.ts` applies the
+ * outcome.
+ */
 import type { Run, StepRecord } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/message-params/run.ts';
-import { verbOf } from '../domain/plan/step-type.ts';
-import { VERBS } from '../lxd/steps/index.ts';
-import { stepTitle } from '../messages/plans/stages.ts';
-import { stepsOf, type RunStep } from '../domain/run/steps.ts';
-import type { Unmet } from '../domain/verification/index.ts';
+import type { RunEvent } from '../domain/message-params/run.ts';
+import { findStepType } from '../domain/plan/step-type.ts';
+import { STEP_TYPES } from '../lxd/steps/index.ts';
+import { formatStepTitle } from '../messages/plans/stages.ts';
+import { listRunSteps, type RunStep } from '../domain/run/steps.ts';
+import type { UnmetCondition } from '../domain/verification/index.ts';
 import type { Baseline } from '../domain/plan/baseline.ts';
-import type { Seen } from './reprobe.ts';
+import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
-import type { Lost, Refused } from './lease/client.ts';
+import type { LeaseLost, LeaseRefused } from './lease/client.ts';
 
-/** The run may not be, or stay, `running`. */
-export interface Denied {
+/** The run may not enter or remain in `running`. */
+export interface AdmissionDenial {
   readonly kind: 'denied';
-  readonly why: readonly RunSays[];
+  readonly why: readonly RunEvent[];
   /**
-   * What could get the run admitted: another `retry` later, an `approval` in place of one that no longer counts, a `new-approval` for a
-   * new lease, or nothing but a `new-plan`.
+   * What could get the run admitted: a later `retry`, an `approval` to replace an invalidated one, a `new-approval` for
+   * a new lease, or only a `new-plan`.
    */
   readonly remedy: 'retry' | 'approval' | 'new-approval' | 'new-plan';
 }
 
-export type Ending =
-  /** It is not running any more, or the process drains. */
+export type RunOutcome =
+  /** The run is no longer running, or the process is shutting down. */
   | { readonly kind: 'as-it-is'; readonly run: Run }
   | { readonly kind: 'aborted'; readonly run: Run }
-  | { readonly kind: 'paused' | 'end-missed'; readonly why: readonly RunSays[] }
-  | { readonly kind: 'denied'; readonly run: Run; readonly denied: Denied }
-  | { readonly kind: 'failed'; readonly run: Run; readonly why: readonly RunSays[] }
-  | Verified;
+  | { readonly kind: 'paused' | 'end-missed'; readonly why: readonly RunEvent[] }
+  | { readonly kind: 'denied'; readonly run: Run; readonly denied: AdmissionDenial }
+  | { readonly kind: 'failed'; readonly run: Run; readonly why: readonly RunEvent[] }
+  | VerifiedOutcome;
 
-export interface Verified {
+export interface VerifiedOutcome {
   readonly kind: 'verified';
   readonly run: Run;
-  /** What lived on the members when the run began. */
+  /** The state of the members when the run started. */
   readonly baseline: Baseline;
-  readonly seen: Seen;
+  readonly snapshot: RunSnapshot;
 }
 
 /**
- * A step did not succeed: `failed` when nothing was changed on any member, else a pause. What a person can clear in a moment, as an open
- * session, is a pause too: the approval goes on counting.
+ * Builds the outcome for steps that did not succeed: `failed` if no member was changed, and otherwise a pause. A
+ * problem that an operator can clear quickly, such as an open session, also pauses the run, so that its approval stays
+ * valid.
  */
-export function stoppedAt(run: Run, steps: readonly RunStep[], causes: readonly RunSays[] = []): Ending {
+export function buildStepFailureOutcome(
+  run: Run,
+  steps: readonly RunStep[],
+  causes: readonly RunEvent[] = [],
+): RunOutcome {
   const tried = new Set(steps.map(({ key }) => key));
-  const failing = stepsOf(run)
+  const failing = listRunSteps(run)
     .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
     .map(({ record }) => record);
-  const why = [...failing.map((record) => whyOf(run, record)), ...causes];
-  const mayClear = steps.some((step) => verbOf(VERBS, step)?.mayClear);
+  const why = [...failing.map((record) => toOpenStepEvent(run, record)), ...causes];
+  const mayClear = steps.some((step) => findStepType(STEP_TYPES, step)?.mayFailTransiently);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
-  return mayClear || isUnknown || hasSentChange(VERBS, run) ? { kind: 'paused', why } : { kind: 'failed', run, why };
+  return mayClear || isUnknown || hasSentChange(STEP_TYPES, run)
+    ? { kind: 'paused', why }
+    : { kind: 'failed', run, why };
 }
 
-export function withoutLease(run: Run, { kind, reasons: why }: Lost | Refused): Ending {
+export function buildLeaseFailureOutcome(run: Run, { kind, reasons: why }: LeaseLost | LeaseRefused): RunOutcome {
   if (kind === 'refused') return { kind: 'paused', why };
-  const remedy = hasSentChange(VERBS, run) ? 'new-approval' : 'new-plan';
+  const remedy = hasSentChange(STEP_TYPES, run) ? 'new-approval' : 'new-plan';
   return { kind: 'denied', run, denied: { kind: 'denied', why, remedy } };
 }
 
-function whyOf({ plan }: Run, { id, member, state, note }: StepRecord): RunSays {
-  return { code: 'step-open', id, member, title: stepTitle(plan, id), state, note };
+function toOpenStepEvent({ plan }: Run, { id, member, state, note }: StepRecord): RunEvent {
+  return { code: 'step-open', id, member, title: formatStepTitle(plan, id), state, note };
 }
 
-const SHOWN_UNMET = 5;
+const MAX_UNMET_SHOWN = 5;
 
-export function endMissed(unmet: readonly Unmet[]): Ending {
-  // Beside what is lost for good, what only had no time yet would read like more trouble.
-  const lasting = unmet.filter((one) => one.lasting);
-  const named = lasting.length > 0 ? lasting : unmet;
-  const shown = named.slice(0, SHOWN_UNMET);
-  const more = named.length - shown.length;
-  const why: readonly RunSays[] = [
+export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[]): RunOutcome {
+  // If any condition has failed permanently, omit those that are merely pending, which would look like additional
+  // problems.
+  const permanent = unmet.filter((one) => one.lasting);
+  const relevant = permanent.length > 0 ? permanent : unmet;
+  const shown = relevant.slice(0, MAX_UNMET_SHOWN);
+  const more = relevant.length - shown.length;
+  const why: readonly RunEvent[] = [
     { code: 'end-missed' },
-    ...shown.map((one): RunSays => ({ code: 'unmet', unmet: one })),
+    ...shown.map((one): RunEvent => ({ code: 'unmet', unmet: one })),
     ...(more > 0 ? [{ code: 'more', count: more } as const] : []),
   ];
   return { kind: 'end-missed', why };

@@ -1,4 +1,4 @@
-/** A fresh probe with its diagnosis, and planning over it: the engine's view of the cluster at this moment. */
+/** Probes and diagnoses the cluster for the engine, and builds the planner input from the result. */
 import { diagnose, type Diagnosis } from '../domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../domain/planner/index.ts';
@@ -6,25 +6,25 @@ import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 
 /**
- * Per member. The first look of a process measures every installed binary: on a host with sixteen busy processes on two cores that
- * took 37 s. Whoever is about to change a cluster, or to judge its end, waits for that.
+ * Probe timeout per member. A process's first probe measures every installed LXD binary, which took 37 s on a two-core
+ * host with 16 busy processes. Callers that change or verify a cluster must wait for that.
  */
-export const PATIENCE_MS = 120_000;
+export const RUN_PROBE_TIMEOUT_MS = 120_000;
 
-export interface Seen {
+export interface RunSnapshot {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
 }
 
-export async function lookAgain({ deps, cluster }: RunContext): Promise<Seen> {
-  const observation = await deps.prober.probe(cluster, { timeoutMs: PATIENCE_MS });
+export async function reprobeCluster({ deps, cluster }: RunContext): Promise<RunSnapshot> {
+  const observation = await deps.prober.probe(cluster, { timeoutMs: RUN_PROBE_TIMEOUT_MS });
   return { observation, diagnosis: diagnose(observation, deps.releases) };
 }
 
-/** The question that the run's plan once answered, put to what is seen now. */
-export function planInputOf({ deps, cluster }: RunContext, run: Run, seen: Seen): PlanInput {
+/** Combines the run's original planning request with a fresh snapshot. */
+export function buildPlanInput({ deps, cluster }: RunContext, run: Run, snapshot: RunSnapshot): PlanInput {
   return {
-    ...seen,
+    ...snapshot,
     cluster,
     releases: deps.releases,
     strategy: run.strategy,

@@ -1,75 +1,80 @@
 /**
- * The store as a run uses it: another process that holds the database for a while, or a disk without room, is no reason to leave members
- * half-way. A commit is made wholly or not at all, so it is asked for again, for as long as nobody else may take the cluster over.
- * Owns the pauses, and who is told when.
+ * Wraps the store so that a run retries temporary database errors. A database that is locked by another process, or a
+ * full disk, should not leave the members half changed. Commits are atomic, so they are safe to retry, with backoff,
+ * for as long as no other installation can take over the cluster.
  */
-import { isPassing, type Store, type StoreError } from '../ports/store.ts';
+import { isTransientStoreError, type Store, type StoreError } from '../ports/store.ts';
 import type { Clock, Timers } from '../ports/system.ts';
 
-export interface Patience {
+export interface StoreRetryOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Nothing is waited for past this time, ms. Asked each time: it may move. */
+  /** Returns the deadline for retries (ms). It is called before each retry, because the deadline can change. */
   readonly until: () => number;
-  /** Fires when the process ends: whoever comes next reads what is there. */
+  /** Aborted on shutdown. Retries then stop, and the next process continues from the stored state. */
   readonly draining: AbortSignal;
-  /** Called once, after a while. */
-  readonly onTrouble: (error: StoreError, since: number) => void;
-  /** Called when it goes on after that. */
-  readonly onOver: (since: number) => void;
+  /** Called once when the errors have lasted for `NOTIFY_AFTER_MS`. */
+  readonly onUnavailable: (error: StoreError, since: number) => void;
+  /** Called when no calls are being retried anymore, if `onUnavailable` was called. */
+  readonly onRecovered: (since: number) => void;
 }
 
-const FIRST_PAUSE_MS = 100;
-const LONGEST_PAUSE_MS = 2_000;
-const TOLD_AFTER_MS = 10_000;
+const INITIAL_DELAY_MS = 100;
+const MAX_DELAY_MS = 2_000;
+const NOTIFY_AFTER_MS = 10_000;
 
-export function patientStore(store: Store, patience: Patience): Store {
-  const { clock, timers, until, draining, onTrouble, onOver } = patience;
-  /** Those that wait now: several steps run side by side, and what only reads may go on all the while. */
+export function createRetryingStore(store: Store, options: StoreRetryOptions): Store {
+  const { clock, timers, until, draining, onUnavailable, onRecovered } = options;
+  /** Number of calls that are being retried. Steps run in parallel, and reads may keep succeeding while writes fail. */
   let waiting = 0;
-  let toldSince: number | null = null;
+  let notifiedSince: number | null = null;
 
-  async function insist(ask: () => Promise<unknown>): Promise<unknown> {
+  async function callWithRetry(operation: () => Promise<unknown>): Promise<unknown> {
     const since = clock.nowMs();
     try {
-      return await ask();
+      return await operation();
     } catch (error) {
-      if (!isPassing(error)) throw error;
+      if (!isTransientStoreError(error)) throw error;
       waiting += 1;
-      return await askAgain(ask, since, error).finally(settle);
+      return await retryWithBackoff(operation, since, error).finally(finishRetry);
     }
   }
 
-  async function askAgain(ask: () => Promise<unknown>, since: number, first: StoreError): Promise<unknown> {
+  async function retryWithBackoff(
+    operation: () => Promise<unknown>,
+    since: number,
+    first: StoreError,
+  ): Promise<unknown> {
     let last = first;
-    for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
+    for (let delayMs = INITIAL_DELAY_MS; ; delayMs = Math.min(2 * delayMs, MAX_DELAY_MS)) {
       if (draining.aborted || clock.nowMs() >= until()) throw last;
-      if (toldSince === null && clock.nowMs() - since >= TOLD_AFTER_MS) {
-        toldSince = since;
-        onTrouble(last, since);
+      if (notifiedSince === null && clock.nowMs() - since >= NOTIFY_AFTER_MS) {
+        notifiedSince = since;
+        onUnavailable(last, since);
       }
-      await timers.sleep(pause, draining);
+      await timers.sleep(delayMs, draining);
       try {
-        return await ask();
+        return await operation();
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransientStoreError(error)) throw error;
         last = error;
       }
     }
   }
 
-  function settle(): void {
+  function finishRetry(): void {
     waiting -= 1;
-    if (waiting > 0 || toldSince === null) return;
-    onOver(toldSince);
-    toldSince = null;
+    if (waiting > 0 || notifiedSince === null) return;
+    onRecovered(notifiedSince);
+    notifiedSince = null;
   }
 
   return new Proxy(store, {
     get(target, name) {
       const value: unknown = Reflect.get(target, name);
       if (typeof value !== 'function') return value;
-      return (...args: readonly unknown[]) => insist(async (): Promise<unknown> => Reflect.apply(value, target, args));
+      return (...args: readonly unknown[]) =>
+        callWithRetry(async (): Promise<unknown> => Reflect.apply(value, target, args));
     },
   });
 }

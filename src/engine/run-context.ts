@@ -1,4 +1,4 @@
-/** One run while it is being worked on. */
+/** The in-memory state of a run that is being executed. */
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { RunId } from '../domain/common/ids.ts';
 import type { RunnerDeps } from './deps.ts';
@@ -9,16 +9,16 @@ export interface RunContext {
   readonly cluster: ClusterConfig;
   readonly id: RunId;
   readonly journal: Journal;
-  /** Fires when the process drains: what is under way is finished and recorded, nothing new begins. */
+  /** Aborted on shutdown. Steps in progress are completed and recorded, and no new step starts. */
   readonly draining: AbortSignal;
-  /** Steps that are done or failed and run again all the same: `id@member`. */
-  readonly again: Set<string>;
+  /** Keys (`id@member`) of steps that must run again even though they are done or have failed. */
+  readonly stepsToRepeat: Set<string>;
   readonly lease: Lease;
 }
 
 interface Lease {
-  /** The deadline of the granted lease, in ms; 0 before the admission and after a release or loss. */
+  /** Expiry time of the granted lease, in ms. It is 0 before admission and after the lease is released or lost. */
   until: number;
-  /** The same, but kept after a release: the final commit is still retried until then. */
+  /** Like `until`, but kept after release, because the final commit is retried until this time. */
   lastUntil: number;
 }

@@ -1,21 +1,24 @@
-/** From a plan's abstract step to the text that a member's shell runs, and to the look that tells afterwards whether it happened. */
-import type { PlanStep, StepCall } from '../domain/plan/step.ts';
-import { buildText } from './shell/build.ts';
-import type { Verb } from './steps/step-definition.ts';
-import { VERBS } from './steps/index.ts';
+/**
+ * Compiles a plan step into two shell scripts: the script that performs the step on a member, and the read-only
+ * postcondition check that tells afterwards whether the step took effect.
+ */
+import type { PlanStep, StepParams } from '../domain/plan/step.ts';
+import { buildMemberScript } from './shell/build.ts';
+import type { StepType } from './steps/step-definition.ts';
+import { STEP_TYPES } from './steps/index.ts';
 
-const LOOK_S = 150;
+const CHECK_TIMEOUT_S = 150;
 
-/** Throws on values that no planner may give. */
+/** Builds the script that performs the step. Throws on step params that no planner should produce. */
 export function compileStep({ call, timeoutMs }: Pick<PlanStep, 'call' | 'timeoutMs'>): string {
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1000));
-  return buildText({ kind: call.kind, seconds, ...verbFor(call).text(call) });
+  return buildMemberScript({ kind: call.kind, seconds, ...stepTypeFor(call).buildScript(call) });
 }
 
-export function compileLook({ call }: Pick<PlanStep, 'call'>): string {
-  return buildText({ kind: call.kind, seconds: LOOK_S, ...verbFor(call).look(call) });
+export function compileStepCheck({ call }: Pick<PlanStep, 'call'>): string {
+  return buildMemberScript({ kind: call.kind, seconds: CHECK_TIMEOUT_S, ...stepTypeFor(call).buildCheck(call) });
 }
 
-function verbFor({ kind }: StepCall): Verb {
-  return VERBS[kind];
+function stepTypeFor({ kind }: StepParams): StepType {
+  return STEP_TYPES[kind];
 }

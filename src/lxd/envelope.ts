@@ -1,9 +1,11 @@
 /**
- * How a text travels to a member: on the standard input of one short command, which is all that sudo logs and `ps` shows. Its length is
- * announced in the command and checked before anything of it runs: of a text that was cut on its way, or of which a login file has read
- * a part, nothing runs at all. The command says `lockstep-begin` first, so that what a login shell said before is told apart.
+ * Transports a script to a member on the standard input of one short command, so that sudo's log and `ps` show only
+ * that command. The command contains the script's length and checks it first: if the script was truncated in transit,
+ * or a shell startup file consumed part of it, nothing runs. The command prints `lockstep-begin` before the script,
+ * which separates the script's output from anything the login shell printed.
  *
- * Every login shell has to read the command alike, csh and fish too: one line, single quotes, and in them neither `!` nor a backslash.
+ * Every login shell, including csh and fish, must parse the command the same way. It is therefore one line, and its
+ * single-quoted part contains neither `!` nor a backslash.
  */
 
 export interface Envelope {
@@ -11,14 +13,15 @@ export interface Envelope {
   readonly input: Uint8Array;
 }
 
-/** On the text's standard output before its first byte. */
+/** Printed on standard output just before the script's own output. */
 export const BEGIN_LINE = 'lockstep-begin\n';
 
 /**
- * In the C locale, so that lengths are bytes and a refusal of sudo is known as one. Newlines at the end stay here, since `$(…)` takes
- * them away; the text itself finds its standard input empty. Throws on NUL, which no shell can hold.
+ * Wraps a script for transport. The command uses the C locale, so that lengths are in bytes and sudo's errors can be
+ * recognized. Trailing newlines are not sent, because `$(…)` would strip them. The script runs with empty standard
+ * input. Throws if the script contains NUL, which a shell variable cannot hold.
  */
-export function envelopeOf(text: string, { sudo }: { readonly sudo: boolean }): Envelope {
+export function buildEnvelope(text: string, { sudo }: { readonly sudo: boolean }): Envelope {
   if (text.includes('\0')) throw new Error('a text for a shell cannot hold a NUL byte');
   const input = new TextEncoder().encode(text.replace(/\n+$/, ''));
   const length = String(input.length);
@@ -26,8 +29,8 @@ export function envelopeOf(text: string, { sudo }: { readonly sudo: boolean }): 
   return { command: `env LC_ALL=C ${sudo ? 'sudo -n -- ' : ''}sh -c '${script}'`, input };
 }
 
-/** How many bytes a command waits for on its standard input; null for any other command. */
-export function announcedLength(command: string): number | null {
+/** Returns the number of bytes that an envelope command expects on standard input, or null for any other command. */
+export function parseEnvelopeLength(command: string): number | null {
   const length = /^env LC_ALL=C (?:sudo -n -- )?sh -c 'LC_ALL=C;t=\$\(head -c (\d{1,9})\);/.exec(command)?.[1];
   return length === undefined ? null : Number(length);
 }

@@ -1,71 +1,88 @@
 /**
- * Laying a revision of the snap ready on a member, so that an upgrade needs no store and no pause between its members. Nothing that runs is
- * changed. Sent by the app with the same exec as a look; each text may be sent again at any time.
+ * Scripts that stage a snap revision on a member, so that the upgrade needs no snap store access and no pause between
+ * members. Staging does not change anything that is running. These scripts are not plan steps: they are sent the same
+ * way as a probe, and each can safely be sent again at any time. This file also builds the script that finds open LXD
+ * client sessions.
  */
-import { UPGRADE_FOLDER } from './probe/staged.ts';
-import { buildText, wholeNumber, type Body } from './shell/build.ts';
+import { STAGING_DIR } from './probe/staged.ts';
+import { buildMemberScript, formatBoundedInt, type ScriptBody } from './shell/build.ts';
 import { FETCH_SNAP } from './shell/fetch-snap.ts';
-import { SNAP_STATE, snapState } from './shell/snapd.ts';
+import { SNAP_STATE, buildSnapState } from './shell/snapd.ts';
 import { READ_HOST, READ_SNAP } from './shell/preflight.ts';
-import { KEEP_STORE_CLOSED, STORE } from './shell/store.ts';
-import { FOLLOWS, TIDY_UP, UPGRADE } from './shell/upgrade.ts';
+import { KEEP_STORE_BLOCKED, STORE_ACCESS } from './shell/store.ts';
+import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from './shell/upgrade.ts';
 
-/** Result kinds of the texts. */
-export const STAGE = 'stage';
-export const STAGING_PROGRESS = 'staging-progress';
-const CANCEL_STAGING = 'cancel-staging';
-export const UNSTAGE = 'unstage';
+/** The result kinds of the staging scripts. */
+export const STAGE_KIND = 'stage';
+export const STAGING_PROGRESS_KIND = 'staging-progress';
+const CANCEL_STAGING_KIND = 'cancel-staging';
+export const UNSTAGE_KIND = 'unstage';
 
-/** Ample for 120 MB over a slow line, in s. What was cut off goes on where it ended. */
-export const STAGING_S = 1800;
-const LONGEST_S = 7200;
-const SHORT_S = 20;
-/** Some questions to snapd, where something has to be put back. */
-const UNSTAGE_S = 120;
-const TIDY_S = 30;
+/**
+ * The default staging timeout in seconds, ample for 120 MB over a slow link. An interrupted download resumes on the
+ * next attempt.
+ */
+export const STAGING_TIMEOUT_S = 1800;
+const MAX_TIMEOUT_S = 7200;
+const SHORT_TIMEOUT_S = 20;
+/** The unstaging timeout in seconds. It allows for several snapd requests if settings must be restored. */
+const UNSTAGE_TIMEOUT_S = 120;
+const RESTORE_WAIT_S = 30;
 
-/** The next snap is a little larger than the present one: by how much at most, in percent. */
-const GROWTH = 130;
-/** Of the present snap's file, where it can't be seen: 130 MB. */
-const USUAL_BYTES = 130_000_000;
-/** Kept free beyond what is needed: 64 MiB. */
-const RESERVE = 67_108_864;
+/** The estimated maximum size of the new snap, as a percentage of the installed snap's size. */
+const SIZE_ESTIMATE_PERCENT = 130;
+/** The size to assume for the installed snap if its file cannot be read: 130 MB. */
+const DEFAULT_SNAP_BYTES = 130_000_000;
+/** The disk space to keep free beyond what staging needs: 64 MiB. */
+const RESERVE_BYTES = 67_108_864;
 
 export interface StageRequest {
-  /** Per architecture: members of several have several. */
+  /**
+   * The snap revision. Revisions are specific to an architecture, so members with different architectures need
+   * different revisions.
+   */
   readonly revision: string;
   readonly seconds?: number;
 }
 
-/** A run that is at work has its marker there. What one prepared that is gone is in nobody's way. */
-const PLACES = `folder="${UPGRADE_FOLDER}" snaps="$R/var/lib/snapd/snaps"
+/**
+ * Sets the staging paths and defines `in_use`, which is true if a run has prepared the upgrade and a lock file exists.
+ * Preparations without a lock file are left over from a run that is gone, and block nothing.
+ */
+const STAGING_PATHS = `folder="${STAGING_DIR}" snaps="$R/var/lib/snapd/snaps"
 in_use() { [ -e "$folder/prepared" ] && [ -e "$C/lockstep/marker" ]; }
 `;
 
-/** Room for the file, for snapd's copy of it and for the binary, counted together where both places are on one disk. */
-const ROOM = `size_of() { stat -Lc %s "$1" 2>/dev/null || echo "$2"; }
+/**
+ * `check_room` checks the disk space for the snap file, snapd's copy of it and the extracted binary. The sizes are
+ * added up if both directories are on the same file system.
+ */
+const CHECK_DISK_SPACE = `size_of() { stat -Lc %s "$1" 2>/dev/null || echo "$2"; }
 free_at() {
   free=$(stat -f -c '%a %S' "$1") || failed reason=free
   free=$((\${free% *} * \${free#* }))
 }
 check_room() {
-  size=$(($(size_of "$snaps/lxd_$revision.snap" ${String(USUAL_BYTES)}) * ${String(GROWTH)} / 100))
-  binary=$(size_of "$S/current/sbin/lxd" "$(size_of "$S/current/bin/lxd" ${String(USUAL_BYTES)})")
+  size=$(($(size_of "$snaps/lxd_$revision.snap" ${String(DEFAULT_SNAP_BYTES)}) * ${String(SIZE_ESTIMATE_PERCENT)} / 100))
+  binary=$(size_of "$S/current/sbin/lxd" "$(size_of "$S/current/bin/lxd" ${String(DEFAULT_SNAP_BYTES)})")
   there=$(size_of "$file" "$(size_of "$file.partial" "$(size_of "$file.part" 0)")")
   echo "$size" >"$folder/expected" || failed reason=write
   here=$((size + binary - there)) beside=$size
   [ -d "$snaps" ] || mkdir -p "$snaps"
   if [ "$(stat -c %d "$folder")" = "$(stat -c %d "$snaps")" ]; then here=$((here + beside)) beside=0; fi
   free_at "$folder"
-  need=$((here + ${String(RESERVE)}))
+  need=$((here + ${String(RESERVE_BYTES)}))
   [ "$free" -gt "$need" ] || refused reason=disk-low place=lockstep need=$need free=$free
   free_at "$snaps"
   [ "$free" -gt "$beside" ] || refused reason=disk-low place=snapd need=$beside free=$free
 }
 `;
 
-/** `whole`: the file is the one that was written down, and its hash is left in `sum`. */
-const WHOLE = `whole() {
+/**
+ * `whole` tests that the snap file has the revision and size recorded in `staged`, and sets `$sum` to the recorded
+ * hash.
+ */
+const CHECK_STAGED_FILE = `whole() {
   sum= bytes=
   while IFS='=' read -r key value; do
     case $key in revision) [ "$value" = "$wanted" ] || return 1 ;; sha256) sum=$value ;; bytes) bytes=$value ;; esac
@@ -75,14 +92,15 @@ const WHOLE = `whole() {
 `;
 
 /**
- * Refused while snapd is at work on the snap, unless it has the revision already: a member that waits for the others has a change that can't
- * end. Refused where there is no room, and while a run holds what lies there. What is there of another
- * revision goes first. Where it is whole, what the member lacks for it is looked at anew.
+ * Builds the staging script. It refuses if the disk space is insufficient or a run is using the staged files. It also
+ * refuses while a snapd change is in progress, unless snapd already has the revision, because the change on a member
+ * that waits for the others cannot finish. Files of any other staged revision are removed first. If the revision is
+ * already fully staged, only the member's prerequisites are checked again.
  */
-export function stageText({ revision, seconds = STAGING_S }: StageRequest): string {
-  return text(STAGE, seconds, {
+export function buildStageScript({ revision, seconds = STAGING_TIMEOUT_S }: StageRequest): string {
+  return buildScript(STAGE_KIND, seconds, {
     uses: ['state', 'ready', 'sql'],
-    body: `${snapState(revision)}${PLACES}${ROOM}${FETCH_SNAP}${READ_SNAP}${READ_HOST}${WHOLE}file="$folder/lxd_$wanted.snap"
+    body: `${buildSnapState(revision)}${STAGING_PATHS}${CHECK_DISK_SPACE}${FETCH_SNAP}${READ_SNAP}${READ_HOST}${CHECK_STAGED_FILE}file="$folder/lxd_$wanted.snap"
 [ -d "$C" ] || refused reason=no-lxd
 command -v unsquashfs >/dev/null || refused reason=no-unsquashfs
 [ ! -L "$folder" ] || foreign reason=link
@@ -121,11 +139,14 @@ failed reason=folder
   });
 }
 
-/** Only reads: `at` is `nothing`, `download`, `read` or `staged`; `bytes` of about `of` are there. */
-export function stagingProgressText(): string {
-  return text(STAGING_PROGRESS, SHORT_S, {
+/**
+ * Builds a read-only script that reports staging progress: `at` is `nothing`, `download`, `read` or `staged`, `bytes`
+ * is the size so far, and `of` is the estimated total.
+ */
+export function buildStagingProgressScript(): string {
+  return buildScript(STAGING_PROGRESS_KIND, SHORT_TIMEOUT_S, {
     uses: [],
-    body: `${PLACES}at=nothing bytes=0 of=$(first_line "$folder/expected")
+    body: `${STAGING_PATHS}at=nothing bytes=0 of=$(first_line "$folder/expected")
 for one in "$folder"/lxd_*.snap.part* "$folder"/lxd_*.snap; do
   [ -f "$one" ] || continue
   bytes=$(stat -c %s "$one") at=download
@@ -137,11 +158,14 @@ finish_done at=$at bytes=$bytes of=\${of:-0}
   });
 }
 
-/** Makes a download in progress end. Staging that starts later ignores it, so it is sent until the staging text has returned. */
-export function cancelStagingText(): string {
-  return text(CANCEL_STAGING, SHORT_S, {
+/**
+ * Builds a script that cancels a download in progress. Staging that starts later ignores the request, so the caller
+ * repeats it until the staging script has returned.
+ */
+export function buildCancelStagingScript(): string {
+  return buildScript(CANCEL_STAGING_KIND, SHORT_TIMEOUT_S, {
     uses: [],
-    body: `${PLACES}[ -d "$folder" ] && [ ! -L "$folder" ] || already
+    body: `${STAGING_PATHS}[ -d "$folder" ] && [ ! -L "$folder" ] || already
 : >"$folder/cancel" || failed reason=write
 finish_done
 `,
@@ -149,21 +173,22 @@ finish_done
 }
 
 /**
- * Removes the staged files unless a run uses them, and undoes the preparations of a run that did not clean up. It is unknown how far that
- * run got, so the store is left to its timer. Not done while an aborted upgrade's cohort cannot be restored yet.
+ * Builds a script that removes the staged files unless a run is using them, and undoes the preparations of a run that
+ * did not clean up. It is unknown how far that run got, so unblocking the snap store is left to the timer. The result
+ * is `waiting` while the cohort of an aborted upgrade cannot be restored yet.
  */
-export function unstageText(): string {
-  return text(UNSTAGE, UNSTAGE_S, {
+export function buildUnstageScript(): string {
+  return buildScript(UNSTAGE_KIND, UNSTAGE_TIMEOUT_S, {
     uses: ['state', 'ready', 'sql'],
     body: `wanted=
-${KEEP_STORE_CLOSED}${PLACES}${SNAP_STATE}${UPGRADE}${STORE}${FOLLOWS}${TIDY_UP}[ -d "$folder" ] || { restore_cohort && already; waiting reason=change-in-progress; }
+${KEEP_STORE_BLOCKED}${STAGING_PATHS}${SNAP_STATE}${UPGRADE_SETUP}${STORE_ACCESS}${READ_TRACKING}${RESTORE_SETTINGS}[ -d "$folder" ] || { restore_cohort && already; waiting reason=change-in-progress; }
 [ ! -L "$folder" ] || foreign reason=link
 {
   flock -w 5 9 || waiting reason=staging
   in_use && refused reason=in-use
   wanted=$(first_line "$folder/staged")
   wanted=\${wanted#revision=}
-  tidy_up ${String(TIDY_S)}
+  tidy_up ${String(RESTORE_WAIT_S)}
   rm -rf "$folder" || failed reason=remove
   restore_cohort || waiting reason=change-in-progress
   finish_done
@@ -173,6 +198,6 @@ failed reason=folder
   });
 }
 
-function text(kind: string, seconds: number, body: Body): string {
-  return buildText({ kind, seconds: Number(wholeNumber(seconds, 1, LONGEST_S)), ...body });
+function buildScript(kind: string, seconds: number, body: ScriptBody): string {
+  return buildMemberScript({ kind, seconds: Number(formatBoundedInt(seconds, 1, MAX_TIMEOUT_S)), ...body });
 }

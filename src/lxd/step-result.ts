@@ -1,23 +1,26 @@
 /**
- * What a step's text or look said. Owns reading the result line and the exit codes together: they must agree, else the outcome
- * is unknown. Values are a member's words, so they are clipped and stay hostile.
+ * Parses the output of a step script or postcondition check. The result line and the exit code must agree, otherwise
+ * the outcome is unknown. The values come from the member, so they are truncated and must be treated as untrusted.
  */
 import { EXIT_CODES } from './shell/build.ts';
 import { clipText, decodeText } from './parse/bytes.ts';
 
 export type StepStatus = keyof typeof EXIT_CODES;
-export type Verdict = 'done' | 'not-done' | 'cannot-tell';
+export type PostconditionResult = 'done' | 'not-done' | 'cannot-tell';
 
-/** Exit codes of a text that its time limit ended. */
-const CUT_OFF: readonly number[] = [124, 125, 137];
+/** The exit codes of a script that was killed by its timeout. */
+const TIMEOUT_EXIT_CODES: readonly number[] = [124, 125, 137];
 
 export type StepResult =
-  /** The text ran to its end and said so. `done` and `already` are success. */
+  /** The script finished and printed a matching result line. The statuses `done` and `already` mean success. */
   | { readonly kind: 'said'; readonly status: StepStatus; readonly values: Readonly<Record<string, string>> }
-  /** No result line, or one that does not fit the exit code: cut off by its time limit, or not our text's answer. */
+  /**
+   * The result line is missing or does not match the exit code: the script timed out, or the output is not from this
+   * script.
+   */
   | { readonly kind: 'unknown'; readonly isCutOff: boolean };
 
-const LINE = /^lockstep-result ([a-z-]{1,40}) status=([a-z-]{1,20})((?: [a-z0-9-]{1,40}=\S{0,200}){0,20})$/;
+const RESULT_LINE = /^lockstep-result ([a-z-]{1,40}) status=([a-z-]{1,20})((?: [a-z0-9-]{1,40}=\S{0,200}){0,20})$/;
 
 interface ResultLine {
   readonly kind: string;
@@ -27,7 +30,7 @@ interface ResultLine {
 
 function findResultLine(stdout: Uint8Array): ResultLine | undefined {
   const last = decodeText(stdout.subarray(-65_536)).trimEnd().split('\n').at(-1) ?? '';
-  const match = LINE.exec(last);
+  const match = RESULT_LINE.exec(last);
   if (match === null) return undefined;
   const [, kind = '', status = '', rest = ''] = match;
   const pairs = rest.split(' ').filter((pair) => pair !== '');
@@ -41,17 +44,17 @@ function isStatus(word: string): word is StepStatus {
   return Object.hasOwn(EXIT_CODES, word);
 }
 
-/** `kind` is the word that the text was built with. */
+/** `kind` is the result kind that the script was built with. */
 export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: number): StepResult {
   const line = findResultLine(stdout);
   if (line !== undefined && line.kind === kind && isStatus(line.status) && EXIT_CODES[line.status] === exitCode) {
     return { kind: 'said', status: line.status, values: line.values };
   }
-  return { kind: 'unknown', isCutOff: CUT_OFF.includes(exitCode) };
+  return { kind: 'unknown', isCutOff: TIMEOUT_EXIT_CODES.includes(exitCode) };
 }
 
-/** What a look said. Anything but a clear word is `cannot-tell`. */
-export function parseLook(kind: string, stdout: Uint8Array, exitCode: number): Verdict {
+/** Parses the output of a postcondition check. Anything other than a clear `done` or `not-done` is `cannot-tell`. */
+export function parseStepCheck(kind: string, stdout: Uint8Array, exitCode: number): PostconditionResult {
   const line = findResultLine(stdout);
   if (exitCode !== 0 || line?.kind !== kind) return 'cannot-tell';
   return line.status === 'done' || line.status === 'not-done' ? line.status : 'cannot-tell';

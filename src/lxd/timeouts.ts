@@ -1,28 +1,30 @@
-/** How long a step may take on its member, in ms: its own wait, connecting, and the member's own clean-up. */
-import type { OnMember } from '../domain/plan/step-type.ts';
+/**
+ * Step timeouts, in ms. A timeout covers the step's own wait, plus slack for connecting and for cleanup on the member.
+ */
+import type { StepMemberInfo } from '../domain/plan/step-type.ts';
 
 const SLACK_MS = 15_000;
-/** Ample for a few commands; a step whose outcome is lost is waited for as long before it is sent again. */
-const SHORT_MS = 25_000;
-/** LXD tells every member of a setting before it answers; three tries. */
-const SETTING_MS = 75_000;
-/** A slow disk packs and hashes so many bytes in a ms. */
+/** Ample for a few commands. If a step's outcome is lost, the engine waits this long before it sends the step again. */
+const SHORT_TIMEOUT_MS = 25_000;
+/** Allows for three attempts to change a cluster setting. LXD notifies every member before it responds. */
+const SETTING_TIMEOUT_MS = 75_000;
+/** The assumed archiving and hashing throughput of a slow disk. */
 const BYTES_PER_MS = 5_000;
 
-export function shortMs(): number {
-  return SHORT_MS;
+export function shortTimeoutMs(): number {
+  return SHORT_TIMEOUT_MS;
 }
 
-export function settingMs(): number {
-  return SETTING_MS;
+export function settingTimeoutMs(): number {
+  return SETTING_TIMEOUT_MS;
 }
 
-/** For a text that waits. */
-export function waitedMs({ waitS }: { readonly waitS: number }): number {
+/** Returns the timeout for a script that waits up to `waitS` seconds. */
+export function waitTimeoutMs({ waitS }: { readonly waitS: number }): number {
   return waitS * 1000 + SLACK_MS;
 }
 
-/** To read the whole database once. */
-export function databaseMs({ facts }: OnMember): number {
+/** Estimates the time to read the whole database once. */
+export function estimateDatabaseReadMs({ facts }: StepMemberInfo): number {
   return (facts.disk?.databaseBytes ?? 0) / BYTES_PER_MS;
 }

@@ -3,49 +3,55 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { ChangeWindow } from '../domain/observation/cluster.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import type { AccessReason } from '../domain/policy/policy.ts';
-import type { AccessSays, CountSays, LapsedSays } from '../domain/message-params/access.ts';
-import { sentences } from './grammar.ts';
+import type {
+  AccessDenialParams,
+  ApprovalCountParams,
+  InvalidApprovalParams,
+} from '../domain/message-params/access.ts';
+import { joinSentences } from './grammar.ts';
 
-export function accessReason({ code, says, named }: AccessReason): RefusalReason {
-  return { code, text: accessWords(says), ...(named === undefined ? {} : { named }) };
+export function toAccessRefusalReason({ code, says, named }: AccessReason): RefusalReason {
+  return { code, text: formatAccessDenied(says), ...(named === undefined ? {} : { named }) };
 }
 
-export function accessWords(says: AccessSays): string {
-  switch (says.of) {
+export function formatAccessDenied(params: AccessDenialParams): string {
+  switch (params.of) {
     case 'no-role':
-      return sentences(
-        says.role === 'viewer'
-          ? `You may not view cluster ${says.cluster}.`
-          : `You are not an ${says.role} of cluster ${says.cluster}.`,
-        says.nobody ? 'Nobody is named for that in the configuration.' : null,
+      return joinSentences(
+        params.role === 'viewer'
+          ? `You may not view cluster ${params.cluster}.`
+          : `You are not an ${params.role} of cluster ${params.cluster}.`,
+        params.nobody ? 'Nobody is named for that in the configuration.' : null,
       );
     case 'not-for-glass':
-      return `You are not named for break-glass approvals of cluster ${says.cluster}.`;
+      return `You are not named for break-glass approvals of cluster ${params.cluster}.`;
     case 'own':
-      return sentences(
-        `You asked for this run, so ${says.what === 'word' ? 'another approver has to say so' : 'somebody else has to approve it'}.`,
-        says.nobody ? 'Nobody else is named for that in the configuration.' : null,
+      return joinSentences(
+        `You asked for this run, so ${params.what === 'word' ? 'another approver has to say so' : 'somebody else has to approve it'}.`,
+        params.nobody ? 'Nobody else is named for that in the configuration.' : null,
       );
     case 'console':
-      return `Cluster ${says.cluster} takes no approvals from the console, where a name is only asserted. Approve in chat.`;
+      return `Cluster ${params.cluster} takes no approvals from the console, where a name is only asserted. Approve in chat.`;
     case 'takes-glass':
-      return `Approving ${says.what === 'take-over' ? 'a take-over' : says.what} takes break-glass, with a reason in words; it is recorded under your name.`;
+      return `Approving ${params.what === 'take-over' ? 'a take-over' : params.what} takes break-glass, with a reason in words; it is recorded under your name.`;
     case 'window':
-      return `Cluster ${says.cluster} may only be changed ${windowWords(says.window)}.`;
+      return `Cluster ${params.cluster} may only be changed ${formatMaintenanceWindow(params.window)}.`;
     default:
-      return assertNever(says);
+      return assertNever(params);
   }
 }
 
-function windowWords({ days, from, to, timezone }: ChangeWindow): string {
+function formatMaintenanceWindow({ days, from, to, timezone }: ChangeWindow): string {
   return `${days.join(', ')} from ${from} to ${to} (${timezone})`;
 }
 
-export function lapsedWords(lapsed: readonly LapsedSays[]): string {
-  return lapsed.map((one) => `${one.by} ${whyLapsed(one)}, so that approval does not count.`).join(' ');
+export function formatInvalidatedApprovals(lapsed: readonly InvalidApprovalParams[]): string {
+  return lapsed
+    .map((approval) => `${approval.by} ${formatInvalidationReason(approval)}, so that approval does not count.`)
+    .join(' ');
 }
 
-function whyLapsed({ why, cluster }: LapsedSays): string {
+function formatInvalidationReason({ why, cluster }: InvalidApprovalParams): string {
   switch (why) {
     case 'same-person':
       return 'approved already, as another account';
@@ -64,7 +70,7 @@ function whyLapsed({ why, cluster }: LapsedSays): string {
   }
 }
 
-export function countWords({ lapsed, counting, required }: CountSays): string {
-  const left = `Only ${counting} of ${required} approvals count now.`;
-  return sentences(lapsed.length === 0 ? null : lapsedWords(lapsed), left);
+export function formatValidApprovalCount({ lapsed, counting, required }: ApprovalCountParams): string {
+  const summary = `Only ${counting} of ${required} approvals count now.`;
+  return joinSentences(lapsed.length === 0 ? null : formatInvalidatedApprovals(lapsed), summary);
 }

@@ -1,18 +1,18 @@
 /** The way forward of a refusal. A finding that leads to that refusal leads on by the same act. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { MARKER_PATH } from '../domain/diagnosis/held.ts';
-import type { ActSays, Chore, StartedRun } from '../domain/message-params/acts.ts';
-import { byHandWords } from './by-hand.ts';
+import { LOCK_FILE_PATH } from '../domain/diagnosis/held.ts';
+import type { ActionParams, ManualTask, StartedRun } from '../domain/message-params/acts.ts';
+import { formatManualFix } from './by-hand.ts';
 import { listAll } from './grammar.ts';
-import { type Phrase, lxd, phrase } from '../domain/common/rich-text.ts';
+import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 
 /** Without the command that follows, and without a full stop. */
-export function actWords(act: ActSays): Phrase {
-  switch (act.of) {
+export function formatAction(action: ActionParams): RichText {
+  switch (action.of) {
     case 'safe-now':
       return 'What is safe now';
     case 'follow-run':
-      return startedRunWords(act.run);
+      return formatStartedRun(action.run);
     case 'ask-again':
       return 'Ask what fits now';
     case 'nothing':
@@ -30,30 +30,30 @@ export function actWords(act: ActSays): Phrase {
     case 'decide-version':
       return 'Decide which of the two versions is meant before that daemon restarts';
     case 'by-hand':
-      return phrase`${byHandWords(act.does)}. Then read it again`;
+      return richText`${formatManualFix(action.does)}. Then read it again`;
     case 'read-log':
-      return `Find the cause in the log: sudo journalctl -u snap.lxd.daemon -n 50 (${listAll(act.members)}). Then read it again`;
+      return `Find the cause in the log: sudo journalctl -u snap.lxd.daemon -n 50 (${listAll(action.members)}). Then read it again`;
     case 'chore':
-      return phrase`${CHORES[act.chore]} Then read it again`;
+      return richText`${MANUAL_TASKS[action.chore]} Then read it again`;
     default:
-      return assertNever(act);
+      return assertNever(action);
   }
 }
 
-export function startedRunWords({ id, isUpgrade, isPaused }: StartedRun): Phrase {
+export function formatStartedRun({ id, isUpgrade, isPaused }: StartedRun): RichText {
   const name = `${isUpgrade ? 'Upgrade' : 'Recovery'} ${id}`;
   return isPaused
-    ? phrase`${name} is paused: ${lxd(`resume ${id} retry`)} or ${lxd(`abort ${id}`)}`
-    : phrase`${name} is in progress: ${lxd(`runs ${id}`)}`;
+    ? richText`${name} is paused: ${lxdCommand(`resume ${id} retry`)} or ${lxdCommand(`abort ${id}`)}`
+    : richText`${name} is in progress: ${lxdCommand(`runs ${id}`)}`;
 }
 
-const CHORES: Readonly<Record<Chore, Phrase>> = {
+const MANUAL_TASKS: Readonly<Record<ManualTask, RichText>> = {
   'wait-seconds': 'Wait a few seconds.',
   'wait-minute': 'Wait a minute.',
-  'find-marker': `Find out who put it there, then on that host: sudo rm ${MARKER_PATH}.`,
+  'find-marker': `Find out who put it there, then on that host: sudo rm ${LOCK_FILE_PATH}.`,
   'one-revision': 'Bring every member to the same snap revision.',
   'one-version': 'Bring every member to one version of one track, the highest that was installed.',
-  'reach-member': phrase`Bring that member back, or check its SSH settings with ${lxd('doctor')}.`,
+  'reach-member': richText`Bring that member back, or check its SSH settings with ${lxdCommand('doctor')}.`,
   'bring-back': 'Bring every member back that waits or does not answer.',
   'bring-back-or-follow':
     'Bring the missing member back, or refresh the others together to the version that the rows record: they agree then without SQL.',
@@ -81,16 +81,16 @@ const CHORES: Readonly<Record<Chore, Phrase>> = {
 };
 
 /** As the refusal itself says it, where `command` is what can be typed next. */
-export function refusalNext(act: ActSays, command: Phrase): Phrase {
-  switch (act.of) {
+export function formatRefusalNextStep(action: ActionParams, command: RichText): RichText {
+  switch (action.of) {
     case 'safe-now':
-      return phrase`What is safe now: ${command}${act.byHand === null ? '' : phrase`. By hand: ${byHandWords(act.byHand)}`}`;
+      return richText`What is safe now: ${command}${action.byHand === null ? '' : richText`. By hand: ${formatManualFix(action.byHand)}`}`;
     case 'by-hand':
-      return byHandWords(act.does);
+      return formatManualFix(action.does);
     case 'follow-run':
-      return actWords(act);
+      return formatAction(action);
     case 'nothing':
-      return phrase`Nothing to do. ${command}`;
+      return richText`Nothing to do. ${command}`;
     case 'ask-again':
     case 'see-why':
     case 'other-plan':
@@ -101,8 +101,8 @@ export function refusalNext(act: ActSays, command: Phrase): Phrase {
     case 'decide-version':
     case 'read-log':
     case 'chore':
-      return phrase`${actWords(act)}: ${command}`;
+      return richText`${formatAction(action)}: ${command}`;
     default:
-      return assertNever(act);
+      return assertNever(action);
   }
 }

@@ -1,5 +1,5 @@
 /** What is wrong, and what to do: a sentence each. */
-export interface Advice {
+export interface Hint {
   readonly text: string;
   readonly next: string;
 }

@@ -1,58 +1,64 @@
 /** The exact commands that a person types on the members, with what they do. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { MARKER_PATH } from '../domain/diagnosis/held.ts';
-import type { ByHand, Refresh, Statement } from '../domain/message-params/by-hand.ts';
-import { START, START_AGAIN } from './findings/commands.ts';
+import { LOCK_FILE_PATH } from '../domain/diagnosis/held.ts';
+import type { ManualCommandParams, ManualRefreshParams, CountUpdateParams } from '../domain/message-params/by-hand.ts';
+import { START_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from './findings/commands.ts';
 import { listAll } from './grammar.ts';
 import { shortTime } from './cards/values.ts';
-import { type Phrase, lxd, phrase } from '../domain/common/rich-text.ts';
+import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 
-export function byHandWords(does: ByHand): Phrase {
-  switch (does.of) {
+export function formatManualFix(fix: ManualCommandParams): RichText {
+  switch (fix.of) {
     case 'roll-forward':
-      return `Roll ${listAll(does.members)} forward to ${does.version}${together(does.members)}: ${refreshWords(does)}`;
+      return `Roll ${listAll(fix.members)} forward to ${fix.version}${formatAllAtOnce(fix.members)}: ${formatRefreshCommands(fix)}`;
     case 'roll-back':
-      return `Put ${listAll(does.members)} back to ${does.version}, the track of the others: ${refreshWords(does)}`;
+      return `Put ${listAll(fix.members)} back to ${fix.version}, the track of the others: ${formatRefreshCommands(fix)}`;
     case 'sql': {
-      const commands = does.statements.map((one) => `sudo lxd sql global "${statementOf(one)}"`);
-      return `On ${does.member}${does.isFirst ? ', before anything else' : ''}: ${commands.join(' && ')}`;
+      const commands = fix.statements.map((statement) => `sudo lxd sql global "${buildUpdateStatement(statement)}"`);
+      return `On ${fix.member}${fix.isFirst ? ', before anything else' : ''}: ${commands.join(' && ')}`;
     }
     case 'remove-dead':
-      return `Bring ${does.dead} back; or, if it is gone for good, on ${does.serving}: lxc cluster remove --force ${does.dead}`;
+      return `Bring ${fix.dead} back; or, if it is gone for good, on ${fix.serving}: lxc cluster remove --force ${fix.dead}`;
     case 'start':
-      return `Start LXD on ${listAll(does.members)}${together(does.members)}: ${does.isReset ? START_AGAIN : START}`;
+      return `Start LXD on ${listAll(fix.members)}${formatAllAtOnce(fix.members)}: ${fix.isReset ? RESET_AND_START_LXD_COMMAND : START_LXD_COMMAND}`;
     case 'end-other-run':
-      return phrase`On ${does.installation}: ${lxd(`wait ${does.run}`)}, or ${lxd(`abort ${does.run}`)}; or wait until ${shortTime(does.until)}, as ${MARKER_PATH} there says. If that host is gone for good: ${lxd(`recover ${does.cluster} --take-over`)}`;
+      return richText`On ${fix.installation}: ${lxdCommand(`wait ${fix.run}`)}, or ${lxdCommand(`abort ${fix.run}`)}; or wait until ${shortTime(fix.until)}, as ${LOCK_FILE_PATH} there says. If that host is gone for good: ${lxdCommand(`recover ${fix.cluster} --take-over`)}`;
     default:
-      return assertNever(does);
+      return assertNever(fix);
   }
 }
 
-function together(members: readonly string[]): string {
+function formatAllAtOnce(members: readonly string[]): string {
   return members.length > 1 ? ', all at the same time' : '';
 }
 
 /** Revisions are per architecture: without one for this architecture, say which version to find. */
-function refreshWords({ version, refreshes }: { readonly version: string; readonly refreshes: readonly Refresh[] }) {
+function formatRefreshCommands({
+  version,
+  refreshes,
+}: {
+  readonly version: string;
+  readonly refreshes: readonly ManualRefreshParams[];
+}) {
   return refreshes
     .map(({ members, revision, architecture, isDevmode }) => {
-      const find = `, with the revision of ${version} for ${architecture ?? 'its architecture'}`;
-      return `on ${listAll(members)}: ${refreshCommand(revision, isDevmode)}${revision === null ? find : ''}`;
+      const revisionNote = `, with the revision of ${version} for ${architecture ?? 'its architecture'}`;
+      return `on ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
     })
     .join('; ');
 }
 
-export function refreshCommand(revision: string | null, isDevmode: boolean): string {
+export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {
   return `sudo snap refresh lxd --no-wait --revision=${revision ?? 'N'}${isDevmode ? ' --devmode' : ''}`;
 }
 
 /** On a member that serves. */
-export function healingByHand(thresholdS: number): string {
+export function buildHealingCommand(thresholdS: number): string {
   return `lxc config set cluster.healing_threshold ${thresholdS}`;
 }
 
 /** Without a deadline: a person types it now. */
-function statementOf({ target, schema, rowIds, oldCounts }: Statement): string {
+function buildUpdateStatement({ target, schema, rowIds, oldCounts }: CountUpdateParams): string {
   return (
     `UPDATE nodes SET api_extensions=${target} WHERE schema=${schema} ` +
     `AND id IN (${rowIds.join(',')}) AND api_extensions IN (${oldCounts.join(',')})`

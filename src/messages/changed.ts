@@ -1,56 +1,56 @@
 /** Why an approved plan is not the one for the cluster any more: one sentence. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { ChangedSays } from '../domain/message-params/changed.ts';
-import type { MisfitSays } from '../domain/message-params/misfit.ts';
-import { callTitle } from './plans/stages.ts';
-import { refusalWords } from './refusals/index.ts';
-import { factChangedWords } from './plans/facts.ts';
+import type { PlanChangeParams } from '../domain/message-params/changed.ts';
+import type { StepMismatchParams } from '../domain/message-params/misfit.ts';
+import { formatStepTypeTitle } from './plans/stages.ts';
+import { formatRefusalReason } from './refusals/index.ts';
+import { formatFactChange } from './plans/facts.ts';
 
-export function changedWords(changed: ChangedSays): string {
+export function formatPlanChange(changed: PlanChangeParams): string {
   switch (changed.of) {
     case 'other-fact':
-      return factChangedWords(changed.was, changed.now);
+      return formatFactChange(changed.was, changed.now);
     case 'fact':
       return `${changed.name} was ${changed.was} and is ${changed.is}.`;
     case 'refused':
-      return refusalWords(changed.says);
+      return formatRefusalReason(changed.says);
     case 'added':
-      return `It would do this, too: ${callTitle(changed.strategy, changed.call)} (${changed.member}).`;
+      return `It would do this, too: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
     case 'gone':
-      return `It would no longer do this: ${callTitle(changed.strategy, changed.call)} (${changed.member}).`;
+      return `It would no longer do this: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
     default:
       return assertNever(changed);
   }
 }
 
 /** Why the remaining steps of a partly executed plan cannot run. */
-export function misfitWords(misfit: MisfitSays): string {
-  switch (misfit.of) {
+export function formatPlanMismatch(mismatch: StepMismatchParams): string {
+  switch (mismatch.of) {
     case 'fact':
-      return `The cluster has changed since the plan: ${factChangedWords(misfit.was, misfit.now)}`;
+      return `The cluster has changed since the plan: ${formatFactChange(mismatch.was, mismatch.now)}`;
     case 'unreachable':
-      return `${misfit.member} did not answer, so the remaining steps could not be checked.`;
+      return `${mismatch.member} did not answer, so the remaining steps could not be checked.`;
     case 'unknown-build':
-      return `The LXD version on ${misfit.member} could not be read, so the remaining steps could not be checked.`;
+      return `The LXD version on ${mismatch.member} could not be read, so the remaining steps could not be checked.`;
     case 'rows-unknown':
       return 'The cluster database could not be read, so it is unknown whether the patch is still needed.';
     case 'revision':
-      return `${misfit.member} has LXD revision ${misfit.found}, but the plan expects ${misfit.expected}.`;
+      return `${mismatch.member} has LXD revision ${mismatch.found}, but the plan expects ${mismatch.expected}.`;
     case 'extensions':
-      return `LXD on ${misfit.member} has ${misfit.found} API extensions, but the patch is for ${misfit.expected}.`;
+      return `LXD on ${mismatch.member} has ${mismatch.found} API extensions, but the patch is for ${mismatch.expected}.`;
     case 'serving':
-      return `LXD on ${misfit.member} is up, and the patch is only for a cluster that is down.`;
+      return `LXD on ${mismatch.member} is up, and the patch is only for a cluster that is down.`;
     case 'rows-changed':
       return 'The cluster database no longer has the API extension counts that the patch would correct.';
     default:
-      return assertNever(misfit);
+      return assertNever(mismatch);
   }
 }
 
-export function stillCheckingWords(run: string, limitS: number): string {
+export function formatStillChecking(run: string, limitS: number): string {
   return `Checking whether ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
 }
 
-export function patchAgainWords(run: string): string {
+export function formatPatchRetry(run: string): string {
   return `${run}: LXD did not commit the patch, so it is being written again.`;
 }

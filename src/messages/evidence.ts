@@ -1,17 +1,17 @@
 /** Lines of evidence: what was read, and where it comes from. */
-import { MARKER_PATH } from '../domain/diagnosis/held.ts';
-import { holderWords } from './markers.ts';
-import { oneLine } from '../domain/diagnosis/text.ts';
+import { LOCK_FILE_PATH } from '../domain/diagnosis/held.ts';
+import { formatLockHolders } from './markers.ts';
+import { toSingleLine } from '../domain/diagnosis/text.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
-import type { EvidenceSays, Shows } from '../domain/message-params/evidence.ts';
-import { mebibytes } from './grammar.ts';
+import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
+import { formatMebibytes } from './grammar.ts';
 
-export function evidenceWords({ says }: Pick<Evidence, 'says'>): string {
-  return oneLine(lineOf(says));
+export function formatEvidence({ says }: Pick<Evidence, 'says'>): string {
+  return toSingleLine(formatEvidenceLine(says));
 }
 
-function lineOf<K extends keyof Shows>(says: EvidenceSays<K>): string {
-  return WORDS[says.shows](says);
+function formatEvidenceLine<K extends keyof EvidenceParamsByKind>(params: EvidenceParams<K>): string {
+  return EVIDENCE_MESSAGES[params.shows](params);
 }
 
 const SOURCES = {
@@ -21,7 +21,7 @@ const SOURCES = {
   table: 'assumed from the release table',
 } as const;
 
-const WORDS: { readonly [K in keyof Shows]: (says: EvidenceSays<K>) => string } = {
+const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: EvidenceParams<K>) => string } = {
   quote: ({ text }) => text,
   answered: () => 'answered',
   refused: ({ kind, text }) => `${kind}: ${text}`,
@@ -31,7 +31,7 @@ const WORDS: { readonly [K in keyof Shows]: (says: EvidenceSays<K>) => string } 
     const build = `${version ?? 'unknown version'} (rev ${revision ?? 'unknown'})`;
     if (installed === null) return `${build}: number of extensions unknown`;
     const { extensions, schema } = installed;
-    return `${build}: ${extensions} extensions, schema ${schema ?? 'unknown'}${sourceNote(installed)}`;
+    return `${build}: ${extensions} extensions, schema ${schema ?? 'unknown'}${formatSourceNote(installed)}`;
   },
   'running-build': ({ extensions, exe }) =>
     `running daemon: ${extensions} extensions${exe === null ? '' : ` (${exe})`}`,
@@ -70,10 +70,10 @@ const WORDS: { readonly [K in keyof Shows]: (says: EvidenceSays<K>) => string } 
   clock: ({ offsetMs }) =>
     `clock ${(Math.abs(offsetMs) / 1000).toFixed(1)} s ${offsetMs < 0 ? 'behind' : 'ahead'} against this machine`,
   disk: ({ databaseBytes, freeBytes, neededBytes }) =>
-    `database ${mebibytes(databaseBytes)}, free ${mebibytes(freeBytes)}, needed ${mebibytes(neededBytes)}`,
+    `database ${formatMebibytes(databaseBytes)}, free ${formatMebibytes(freeBytes)}, needed ${formatMebibytes(neededBytes)}`,
   'no-lxcfs': ({ instances }) => `${instances} running instances, no LXCFS process`,
-  marker: ({ marker }) => `marker: ${holderWords([marker])}`,
-  'no-marker': () => `${MARKER_PATH} is no marker`,
+  marker: ({ marker }) => `marker: ${formatLockHolders([marker])}`,
+  'no-marker': () => `${LOCK_FILE_PATH} is no marker`,
   'patch-file': ({ text }) => `patch.global.sql: ${text}`,
   file: ({ name }) => `${name} exists`,
   'lxd-debug': ({ exe }) => `lxd.debug is in place; running ${exe ?? 'unknown'}`,
@@ -95,8 +95,8 @@ const WORDS: { readonly [K in keyof Shows]: (says: EvidenceSays<K>) => string } 
 };
 
 /** Only where the number was not simply read out of the binary. */
-function sourceNote({ source, others }: NonNullable<Shows['build']['installed']>): string {
-  const said = others.map((one) => `${one.extensions} ${SOURCES[one.source]}`);
-  if (said.length > 0) return ` (${SOURCES[source]}; but ${said.join(', ')})`;
+function formatSourceNote({ source, others }: NonNullable<EvidenceParamsByKind['build']['installed']>): string {
+  const conflicts = others.map((other) => `${other.extensions} ${SOURCES[other.source]}`);
+  if (conflicts.length > 0) return ` (${SOURCES[source]}; but ${conflicts.join(', ')})`;
   return source === 'binary' ? '' : ` (${SOURCES[source]})`;
 }

@@ -1,8 +1,8 @@
 /** What the timeline says of looks: what changed since the one before. */
-import { describeDuration } from './spans.ts';
+import { formatDuration } from './spans.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 
-const STATES: Readonly<Record<MemberState, string>> = {
+const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
   serving: 'serves',
   waiting: 'waits for the others',
   'crash-looping': 'starts and fails again and again',
@@ -12,28 +12,28 @@ const STATES: Readonly<Record<MemberState, string>> = {
   unknown: 'is in a state that the facts do not tell',
 };
 
-export function memberStateWords(member: string, state: MemberState): string {
-  return `${member} ${STATES[state]}.`;
+export function formatMemberStateChange(member: string, state: MemberState): string {
+  return `${member} ${MEMBER_STATE_MESSAGES[state]}.`;
 }
 
-interface Installed {
+interface InstalledRevision {
   readonly revision: string;
   readonly version: string | null;
 }
 
-export function revisionChangedWords(member: string, from: Installed, to: Installed): string {
-  return `${member} went from ${installedWords(from)} to ${installedWords(to)}.`;
+export function formatRevisionChange(member: string, from: InstalledRevision, to: InstalledRevision): string {
+  return `${member} went from ${formatInstalledRevision(from)} to ${formatInstalledRevision(to)}.`;
 }
 
-function installedWords({ revision, version }: Installed): string {
+function formatInstalledRevision({ revision, version }: InstalledRevision): string {
   return version === null ? `revision ${revision}` : `${version} (revision ${revision})`;
 }
 
-export function notSeenWords(cluster: string, forMs: number): string {
-  return `Nobody looked at ${cluster} for ${describeDuration(forMs)}: what was so in between is not known.`;
+export function formatProbeGap(cluster: string, forMs: number): string {
+  return `Nobody looked at ${cluster} for ${formatDuration(forMs)}: what was so in between is not known.`;
 }
 
 /** `title`: what the finding was called then. */
-export function noLongerWords(title: string): string {
+export function formatFindingCleared(title: string): string {
   return `No longer so: ${title}`;
 }

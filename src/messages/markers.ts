@@ -1,16 +1,16 @@
 /** Who has the members, as their markers say it. */
-import type { MarkerFacts } from '../domain/observation/observation.ts';
-import { listOf } from './grammar.ts';
+import type { LockFacts } from '../domain/observation/observation.ts';
+import { listTruncated } from './grammar.ts';
 import { shortTime } from './cards/values.ts';
 
-type Held = Extract<MarkerFacts, { readonly kind: 'held' }>;
+type HeldLock = Extract<LockFacts, { readonly kind: 'held' }>;
 
 /** One sentence per holder: which installation, run, who asked, until when. Every word of it was checked when it was read. */
-export function holderWords(markers: readonly Held[]): string {
-  const holders = new Map(markers.map((one) => [`${one.installation} ${one.run}`, one]));
-  const words = [...holders.values()].map(
+export function formatLockHolders(locks: readonly HeldLock[]): string {
+  const holders = new Map(locks.map((lock) => [`${lock.installation} ${lock.run}`, lock]));
+  const labels = [...holders.values()].map(
     ({ installation, run, by }) => `installation ${installation} for its run ${run} (asked for by ${by})`,
   );
-  const until = Math.max(...markers.map((one) => one.until));
-  return `${listOf(words)} until ${shortTime(until)}`;
+  const until = Math.max(...locks.map((lock) => lock.until));
+  return `${listTruncated(labels)} until ${shortTime(until)}`;
 }

@@ -1,11 +1,11 @@
 /** The reasons of a check before a move to another LXD. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../domain/diagnosis/snap.ts';
-import type { CheckReason } from '../domain/message-params/move-verdict.ts';
-import { titleOf } from './findings/index.ts';
-import { channelsWords, listOf } from './grammar.ts';
+import type { VersionCheckReason } from '../domain/message-params/move-verdict.ts';
+import { formatFindingTitle } from './findings/index.ts';
+import { formatChannels, listTruncated } from './grammar.ts';
 
-export function checkWords(reason: CheckReason): string {
+export function formatCheckReason(reason: VersionCheckReason): string {
   switch (reason.of) {
     case 'no-version':
       return 'This is neither a version such as 5.21.3 nor a snap revision such as 502.';
@@ -38,11 +38,11 @@ export function checkWords(reason: CheckReason): string {
     case 'upgrade':
       return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded: an upgrade. Move all members side by side: each that is done waits for the rest, and the cluster is back when the last one is done.`;
     case 'others-follow':
-      return `LXD does not wait for you: within ${SELF_REFRESH_S} s after the first member has it, the others refresh themselves to the head of ${channelsWords(reason.channels)}, whatever is held. Where that is another release, the cluster is split.`;
+      return `LXD does not wait for you: within ${SELF_REFRESH_S} s after the first member has it, the others refresh themselves to the head of ${formatChannels(reason.channels)}, whatever is held. Where that is another release, the cluster is split.`;
     case 'same-count':
       return `It has ${reason.extensions} API extensions, as recorded: members can be moved in any order, and none waits for another.`;
     case 'loss':
-      return `Clients lose ${reason.count} API extensions${reason.names.length > 0 ? `: ${listOf(reason.names)}` : ''}. Changes that the newer LXD made to its data are not undone.`;
+      return `Clients lose ${reason.count} API extensions${reason.names.length > 0 ? `: ${listTruncated(reason.names)}` : ''}. Changes that the newer LXD made to its data are not undone.`;
     case 'lower-waits':
       return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded: a downgrade. That version waits and corrects its own row, so move all members side by side; the cluster is back within a minute after the last one.`;
     case 'lower-unclear':
@@ -63,9 +63,9 @@ export function checkWords(reason: CheckReason): string {
           : `There is no way back, and it is not judged here: read the release notes, and move a test cluster first.`)
       );
     case 'no-answer':
-      return `${listOf(reason.members)} did not answer: the others would wait for a member that may not be moved.`;
+      return `${listTruncated(reason.members)} did not answer: the others would wait for a member that may not be moved.`;
     case 'to-settle':
-      return `To settle first: ${titleOf(reason.finding)}.`;
+      return `To settle first: ${formatFindingTitle(reason.finding)}.`;
     case 'old-copy':
       return 'The recorded numbers come from a copy on disk, since nobody could be asked.';
     default:

@@ -1,46 +1,47 @@
 /** The planner's answer as a person reads it. */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
-import type { Alternative, Planned } from '../domain/plan/plan.ts';
-import type { Answer, Choice, Next } from '../domain/planner/answer.ts';
-import { commandWords } from '../domain/finding/remediation.ts';
-import { refusalNext } from './acts.ts';
-import { wayOf } from './findings/index.ts';
-import { refusalWords } from './refusals/index.ts';
-import { STRATEGY_WORDS } from './strategies.ts';
-import { bare, type Phrase, lxd } from '../domain/common/rich-text.ts';
+import type { Alternative, PlanResult } from '../domain/plan/plan.ts';
+import type { PlannerResult, StrategyOption, RefusalNextStep } from '../domain/planner/answer.ts';
+import { formatNextCommand } from '../domain/finding/remediation.ts';
+import { formatRefusalNextStep } from './acts.ts';
+import { formatRemediation } from './findings/index.ts';
+import { formatRefusalReason } from './refusals/index.ts';
+import { STRATEGY_MESSAGES } from './strategies.ts';
+import { unprefixedCommand, type RichText, lxdCommand } from '../domain/common/rich-text.ts';
 
-export function plannedInWords(answer: Answer): Planned {
-  const alternatives = answer.alternatives.map(choiceWords);
+export function formatPlannerResult(answer: PlannerResult): PlanResult {
+  const alternatives = answer.alternatives.map(formatAlternative);
   if (answer.kind === 'plan') return { ...answer, alternatives };
   const { cluster, reasons, next } = answer;
   return {
     kind: 'refusal',
     refusal: {
       cluster,
-      reasons: reasons.map(({ code, says }) => ({ code, text: refusalWords(says) })),
-      next: nextWords(next),
+      reasons: reasons.map(({ code, says }) => ({ code, text: formatRefusalReason(says) })),
+      next: formatPlannerNextStep(next),
     },
     alternatives,
   };
 }
 
 /** Their commands stand as `doctor` prints them. */
-const OF_DOCTOR: ReadonlySet<FindingKind> = new Set([
+const DOCTOR_FINDING_KINDS: ReadonlySet<FindingKind> = new Set([
   'host-key-changed',
   'auth-failed',
   'sudo-refused',
   'member-unreachable',
 ]);
 
-function nextWords({ way, isFound }: Next): Phrase {
+function formatPlannerNextStep({ way, isFound }: RefusalNextStep): RichText {
   const { act, command } = way;
-  if ('kind' in act) return wayOf({ way }, OF_DOCTOR.has(act.kind) ? bare : lxd);
-  if (isFound) return wayOf({ way }, lxd);
-  return refusalNext(act, command === null ? '' : lxd(commandWords(command)));
+  if ('kind' in act)
+    return formatRemediation({ way }, DOCTOR_FINDING_KINDS.has(act.kind) ? unprefixedCommand : lxdCommand);
+  if (isFound) return formatRemediation({ way }, lxdCommand);
+  return formatRefusalNextStep(act, command === null ? '' : lxdCommand(formatNextCommand(command)));
 }
 
-function choiceWords({ strategy, against }: Choice): Alternative {
+function formatAlternative({ strategy, against }: StrategyOption): Alternative {
   return against === null
-    ? { strategy, possible: true, why: STRATEGY_WORDS[strategy].why }
-    : { strategy, possible: false, why: refusalWords(against) };
+    ? { strategy, possible: true, why: STRATEGY_MESSAGES[strategy].rationale }
+    : { strategy, possible: false, why: formatRefusalReason(against) };
 }

@@ -1,32 +1,32 @@
 /** Spans of time, and why a text is none. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { MomentFault } from '../domain/time/duration-errors.ts';
+import type { TimeError } from '../domain/time/duration-errors.ts';
 
 /** `850 ms`, `12 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`: the two largest units that matter. */
-export function describeDuration(ms: number): string {
+export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
   const seconds = Math.round(ms / 1000);
   if (seconds < 60) return `${seconds} s`;
-  if (seconds < 3600) return join(Math.floor(seconds / 60), 'min', seconds % 60, 's');
-  if (seconds < 86_400) return join(Math.floor(seconds / 3600), 'h', Math.floor((seconds % 3600) / 60), 'min');
-  return join(Math.floor(seconds / 86_400), 'd', Math.floor((seconds % 86_400) / 3600), 'h');
+  if (seconds < 3600) return joinUnits(Math.floor(seconds / 60), 'min', seconds % 60, 's');
+  if (seconds < 86_400) return joinUnits(Math.floor(seconds / 3600), 'h', Math.floor((seconds % 3600) / 60), 'min');
+  return joinUnits(Math.floor(seconds / 86_400), 'd', Math.floor((seconds % 86_400) / 3600), 'h');
 }
 
-function join(large: number, unit: string, small: number, smallUnit: string): string {
+function joinUnits(large: number, unit: string, small: number, smallUnit: string): string {
   return small === 0 ? `${large} ${unit}` : `${large} ${unit} ${small} ${smallUnit}`;
 }
 
 const WEEKDAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 /** A moment that was agreed on, ms UTC: `Tue 2026-12-29 02:00Z`. It is read again as it stands. */
-export function momentWords(at: number): string {
-  const moment = new Date(at);
-  return `${WEEKDAYS[moment.getUTCDay()] ?? ''} ${moment.toISOString().slice(0, 16).replace('T', ' ')}Z`;
+export function formatScheduledTime(at: number): string {
+  const date = new Date(at);
+  return `${WEEKDAYS[date.getUTCDay()] ?? ''} ${date.toISOString().slice(0, 16).replace('T', ' ')}Z`;
 }
 
 /** The end of a sentence that begins with the text. */
-export function spanFaultWords(fault: MomentFault): string {
-  switch (fault.of) {
+export function formatTimeError(error: TimeError): string {
+  switch (error.of) {
     case 'no-span':
       return 'is no span of time';
     case 'empty':
@@ -34,11 +34,11 @@ export function spanFaultWords(fault: MomentFault): string {
     case 'no-fixed-length':
       return 'has no fixed length: write days or weeks';
     case 'time-of-day':
-      return `could be a time of day: write a span as ${fault.hours}h${fault.minutes}m`;
+      return `could be a time of day: write a span as ${error.hours}h${error.minutes}m`;
     case 'no-unit':
-      return `has no unit: ${['s', 'm', 'h'].map((unit) => `${fault.count}${unit}`).join(', ')} or ${fault.count}d`;
+      return `has no unit: ${['s', 'm', 'h'].map((unit) => `${error.count}${unit}`).join(', ')} or ${error.count}d`;
     case 'thousands':
-      return `could be ${fault.whole}.${fault.decimals} or ${fault.whole}${fault.decimals}`;
+      return `could be ${error.whole}.${error.decimals} or ${error.whole}${error.decimals}`;
     case 'no-moment':
       return 'is no moment';
     case 'neither':
@@ -64,8 +64,8 @@ export function spanFaultWords(fault: MomentFault): string {
     case 'other-weekday':
       return 'names a weekday that does not match its date: leave one of them out';
     case 'two-days':
-      return `could be ${fault.one} or ${fault.other}: write one of them`;
+      return `could be ${error.one} or ${error.other}: write one of them`;
     default:
-      return assertNever(fault);
+      return assertNever(error);
   }
 }

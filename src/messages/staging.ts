@@ -1,25 +1,25 @@
 /** Why a member did not take the snap that was to lie ready there, and what a person can do. */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { Staging } from '../domain/observation/staging.ts';
+import type { StagingStatus } from '../domain/observation/staging.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
-import { type Phrase, lxd, phrase } from '../domain/common/rich-text.ts';
+import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 
-type Failed = Extract<Staging, { kind: 'refused' | 'no-answer' }>;
+type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;
 
-interface Why {
+interface StagingFailureText {
   readonly code: RefusalReason['code'];
   readonly text: string;
-  readonly next: Phrase;
+  readonly next: RichText;
 }
 
-const AGAIN = 'then ask for the upgrade again: what is there already stays for half an hour';
+const RETRY_HINT = 'then ask for the upgrade again: what is there already stays for half an hour';
 
-export function stagingWords(member: MemberName, staging: Failed): Why {
+export function formatStagingFailure(member: MemberName, staging: StagingFailure): StagingFailureText {
   if (staging.kind === 'no-answer') {
     return {
       code: 'member-unreachable',
       text: `${member} did not answer: ${staging.text}.`,
-      next: `Look at ${member}, ${AGAIN}.`,
+      next: `Look at ${member}, ${RETRY_HINT}.`,
     };
   }
   const { reason, values } = staging;
@@ -27,14 +27,14 @@ export function stagingWords(member: MemberName, staging: Failed): Why {
     case 'disk-low':
       return {
         code: 'disk-low',
-        text: `${member} has no room below /var/lib/${values['place'] ?? 'lockstep'}${missingWords(values)}.`,
-        next: `Make room on ${member}, ${AGAIN}.`,
+        text: `${member} has no room below /var/lib/${values['place'] ?? 'lockstep'}${formatMissingSpace(values)}.`,
+        next: `Make room on ${member}, ${RETRY_HINT}.`,
       };
     case 'change-in-progress':
       return {
         code: 'refresh-in-progress',
         text: `snapd on ${member} is at work on LXD (change ${values['change'] ?? '?'}).`,
-        next: `Wait for its end on ${member}, ${AGAIN}.`,
+        next: `Wait for its end on ${member}, ${RETRY_HINT}.`,
       };
     case 'no-revision':
       return {
@@ -46,27 +46,27 @@ export function stagingWords(member: MemberName, staging: Failed): Why {
       return {
         code: 'not-staged',
         text: `A run holds what lies ready on ${member}.`,
-        next: phrase`End that run first: ${lxd('runs')}`,
+        next: richText`End that run first: ${lxdCommand('runs')}`,
       };
     case 'download':
     case 'too-slow':
       return {
         code: 'not-staged',
         text: `The download on ${member} did not come to its end.`,
-        next: `Look whether ${member} reaches the store: snap download lxd; ${AGAIN}.`,
+        next: `Look whether ${member} reaches the store: snap download lxd; ${RETRY_HINT}.`,
       };
     default:
       return {
         code: 'not-staged',
         text: `${member} could not lay the snap ready (${reason}).`,
-        next: `Look at /var/lib/lockstep on ${member}, ${AGAIN}.`,
+        next: `Look at /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
 }
 
 const MB = 1_000_000;
 
-function missingWords({ need, free }: Readonly<Record<string, string>>): string {
+function formatMissingSpace({ need, free }: Readonly<Record<string, string>>): string {
   const missing = Number(need) - Number(free);
   return missing > 0 ? `: ${Math.ceil(missing / MB)} MB more are needed` : '';
 }

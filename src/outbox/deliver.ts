@@ -1,87 +1,102 @@
 /**
- * One card to its chat: under its parent's thread, not more often than allowed, with growing pauses after failures. Owns what a
- * delivery's answer means for the card; never throws for what a chat or a renderer does.
+ * Delivers a single card to its chat: resolves the parent's thread, throttles edits, drops outdated cards, backs off
+ * after failures and records the result. Chat and renderer errors are handled here and never thrown.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Platform } from '../domain/policy/person.ts';
-import type { Address, ChatPort, Delivery } from '../ports/chat.ts';
-import type { Present } from '../ports/present.ts';
+import type { Address, ChatPort, DeliveryResult } from '../ports/chat.ts';
+import type { CardPresenter } from '../ports/present.ts';
 import type { Card, Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
-import { undeliveredWords } from '../messages/deliveries.ts';
-import { isInProgress, isNews } from './card-subject.ts';
-import { createPace } from './edit-throttle.ts';
+import { formatUndeliveredReason } from '../messages/deliveries.ts';
+import { isInProgress, isStillRelevant } from './card-subject.ts';
+import { createEditThrottle } from './edit-throttle.ts';
 
-const BACK_OFF_MS = 1_000;
-const MOST_BACK_OFF_MS = 60_000;
-/** For what somebody has to mend: they may do it in a minute, or next week. */
-const BLOCKED_MS = 5_000;
-const MOST_BLOCKED_MS = 10 * 60_000;
+const RETRY_BACKOFF_MS = 1_000;
+const MAX_RETRY_BACKOFF_MS = 60_000;
+/**
+ * The initial backoff for a delivery that is blocked until an administrator fixes something, which may take a minute or
+ * a week.
+ */
+const BLOCKED_BACKOFF_MS = 5_000;
+const MAX_BLOCKED_BACKOFF_MS = 10 * 60_000;
 
 export interface OutboxDeps {
   readonly store: Store;
   readonly chats: ReadonlyMap<Platform, ChatPort>;
-  readonly present: Present;
+  readonly present: CardPresenter;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
-  /** Least time between two edits of the card of a running run, in ms; other states are shown at once. Default 2000. */
+  /**
+   * The minimum interval between edits of a running run's card. Other states are shown immediately. Defaults to 2000
+   * ms.
+   */
   readonly minEditMs?: number;
 }
 
-export interface Due {
-  /** Time until this card has to be looked at again, in ms: 0 when it was delivered (it may be behind again). */
+export interface NextAttempt {
+  /**
+   * The time until the card must be checked again. 0 after a delivery, because the card may already have a newer
+   * revision.
+   */
   readonly inMs: number;
-  /** It waits for a person to mend something, or for a card that does. */
+  /** Whether the card, or its parent, is blocked until an administrator fixes something. */
   readonly isStuck: boolean;
 }
 
 export interface Deliverer {
-  /** `behind` are the cards of this round, `stuck` those among them that were found to be so before this one. */
-  deliver(card: Card, behind: readonly Card[], stuck: ReadonlySet<string>): Promise<Due>;
+  /**
+   * `pending` lists all cards of this round. `stuck` holds the ids of those already found to be blocked in this round.
+   */
+  deliver(card: Card, pending: readonly Card[], stuck: ReadonlySet<string>): Promise<NextAttempt>;
 }
 
-type Place =
+type Destination =
   | { readonly kind: 'here'; readonly address: Address }
   | { readonly kind: 'later'; readonly parent: string }
   | { readonly kind: 'gone' };
 
-/** A card that this process tried in vain. */
-interface Failed extends Pick<Address, 'platform' | 'channel'> {
+/** A failed delivery attempt by this process. */
+interface FailedAttempt extends Pick<Address, 'platform' | 'channel'> {
   readonly revision: number;
   readonly isBlocked: boolean;
 }
 
-const DONE: Due = { inMs: 0, isStuck: false };
+const DONE: NextAttempt = { inMs: 0, isStuck: false };
 
 export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: number): Deliverer {
   const { store, chats, clock, log } = deps;
-  const pace = createPace(minEditMs);
-  const failed = new Map<string, Failed>();
+  const throttle = createEditThrottle(minEditMs);
+  const failed = new Map<string, FailedAttempt>();
 
-  /** What somebody has mended for one card is mended for its neighbours. */
-  function mended({ address }: Card): void {
-    for (const [id, one] of failed) {
-      if (one.isBlocked && one.platform === address.platform && one.channel === address.channel) failed.delete(id);
+  /** Retries the other blocked cards of a channel immediately: the fix that unblocked one card applies to them too. */
+  function unblockChannel({ address }: Card): void {
+    for (const [id, attempt] of failed) {
+      if (attempt.isBlocked && attempt.platform === address.platform && attempt.channel === address.channel)
+        failed.delete(id);
     }
   }
 
-  async function deliver(card: Card, behind: readonly Card[], stuck: ReadonlySet<string>): Promise<Due> {
+  async function deliver(card: Card, pending: readonly Card[], stuck: ReadonlySet<string>): Promise<NextAttempt> {
     const chat = chats.get(card.address.platform);
     if (chat === undefined) return { inMs: Number.MAX_SAFE_INTEGER, isStuck: false };
-    const wait = Math.max(pauseOf(card), await editPause(card, chat));
+    const wait = Math.max(getBackoffDelay(card), await loadEditDelay(card, chat));
     if (wait > 0) return { inMs: wait, isStuck: isBlocked(card) };
-    const place = await findPlace(card, behind);
-    if (place.kind === 'later') return { inMs: Number.MAX_SAFE_INTEGER, isStuck: stuck.has(place.parent) };
-    if (place.kind === 'gone') return giveUp(card, undeliveredWords('no-parent'));
-    if (card.externalId === null && !(await isNews(store, card.subject, clock.nowMs()))) {
-      return giveUp(card, undeliveredWords('outdated'));
+    const destination = await resolveDestination(card, pending);
+    if (destination.kind === 'later') return { inMs: Number.MAX_SAFE_INTEGER, isStuck: stuck.has(destination.parent) };
+    if (destination.kind === 'gone') return dropCard(card, formatUndeliveredReason('no-parent'));
+    if (card.externalId === null && !(await isStillRelevant(store, card.subject, clock.nowMs()))) {
+      return dropCard(card, formatUndeliveredReason('outdated'));
     }
-    return settle(card, await send(card, chat, place.address));
+    return recordResult(card, await send(card, chat, destination.address));
   }
 
-  /** A new revision, and a new process, may find that it was mended. */
-  function pauseOf(card: Card): number {
+  /**
+   * Returns the remaining backoff in ms. It is skipped after a restart, and for a new revision of a blocked card,
+   * because the cause may have been fixed.
+   */
+  function getBackoffDelay(card: Card): number {
     const last = failed.get(card.id);
     if (last === undefined || (last.isBlocked && last.revision < card.revision)) return 0;
     return card.notBefore - clock.nowMs();
@@ -91,71 +106,75 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     return failed.get(id)?.isBlocked === true;
   }
 
-  /** Only the card of a running run changes often enough to be held back. */
-  async function editPause(card: Card, chat: ChatPort): Promise<number> {
-    const wait = card.externalId === null || chat.hasFreeEdits === true ? 0 : pace.pauseOf(card, clock.nowMs());
+  /** Returns the remaining edit throttle in ms. Only the card of a running run changes often enough to be throttled. */
+  async function loadEditDelay(card: Card, chat: ChatPort): Promise<number> {
+    const wait = card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.nowMs());
     return wait > 0 && (await isInProgress(store, card.subject)) ? wait : 0;
   }
 
-  async function findPlace(card: Card, behind: readonly Card[]): Promise<Place> {
+  async function resolveDestination(card: Card, pending: readonly Card[]): Promise<Destination> {
     if (card.parent === null) return { kind: 'here', address: card.address };
     const parent = await store.findCard(card.parent);
     if (parent === null) return { kind: 'gone' };
     if (parent.externalId !== null) {
-      return { kind: 'here', address: { ...card.address, thread: await threadOf(parent) } };
+      return { kind: 'here', address: { ...card.address, thread: await resolveThread(parent) } };
     }
-    // Never posted and not waiting to be: its place is gone.
-    return behind.some(({ id }) => id === parent.id) ? { kind: 'later', parent: parent.id } : { kind: 'gone' };
+    // If the parent was never posted and is not pending, its thread will never exist.
+    return pending.some(({ id }) => id === parent.id) ? { kind: 'later', parent: parent.id } : { kind: 'gone' };
   }
 
-  /** One thread, however deep it hangs: that of the outermost card. */
-  async function threadOf(card: Card): Promise<string | null> {
-    const above = card.parent === null ? null : await store.findCard(card.parent);
-    if (above !== null && above.externalId !== null) return threadOf(above);
+  /** Returns the thread of the outermost ancestor card. Nested cards all share that thread. */
+  async function resolveThread(card: Card): Promise<string | null> {
+    const parentCard = card.parent === null ? null : await store.findCard(card.parent);
+    if (parentCard !== null && parentCard.externalId !== null) return resolveThread(parentCard);
     return card.address.thread ?? card.externalId;
   }
 
-  /** Null when there is nothing to say any more. */
-  async function send(card: Card, chat: ChatPort, address: Address): Promise<Delivery | null> {
+  /** Renders the card, then posts or edits it. Returns null if there is nothing left to show. */
+  async function send(card: Card, chat: ChatPort, address: Address): Promise<DeliveryResult | null> {
     try {
       const rendered = await deps.present.render(card.subject);
       if (rendered === null) return null;
       if (card.externalId === null) return await chat.post(address, rendered, card.id);
       const edited = await chat.edit(address, card.externalId, rendered);
-      if (edited.kind !== 'gone' || !(await isNews(store, card.subject, clock.nowMs()))) return edited;
+      if (edited.kind !== 'gone' || !(await isStillRelevant(store, card.subject, clock.nowMs()))) return edited;
       log.warn('a card can not be changed any more and is posted anew', { card: card.id, reason: edited.reason });
       return await chat.post(address, rendered, `${card.id}-${card.revision}`);
     } catch (cause) {
       log.error('a card could not be rendered or sent', { card: card.id }, cause);
-      return { kind: 'retry', afterMs: 0, reason: undeliveredWords('fault') };
+      return { kind: 'retry', afterMs: 0, reason: formatUndeliveredReason('fault') };
     }
   }
 
-  async function settle(card: Card, delivery: Delivery | null): Promise<Due> {
-    if (delivery === null) return giveUp(card, undeliveredWords('nothing-to-say'));
+  async function recordResult(card: Card, delivery: DeliveryResult | null): Promise<NextAttempt> {
+    if (delivery === null) return dropCard(card, formatUndeliveredReason('nothing-to-say'));
     switch (delivery.kind) {
       case 'delivered':
-        if (failed.get(card.id)?.isBlocked === true) mended(card);
+        if (failed.get(card.id)?.isBlocked === true) unblockChannel(card);
         failed.delete(card.id);
-        pace.shown(card, clock.nowMs());
+        throttle.recordDelivery(card, clock.nowMs());
         await store.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
         return DONE;
       case 'gone':
-        return giveUp(card, delivery.reason);
+        return dropCard(card, delivery.reason);
       case 'blocked':
-        return tryAgain(card, delivery, growing(card, BLOCKED_MS, MOST_BLOCKED_MS));
+        return scheduleRetry(card, delivery, computeBackoff(card, BLOCKED_BACKOFF_MS, MAX_BLOCKED_BACKOFF_MS));
       case 'retry':
-        return tryAgain(card, delivery, Math.max(delivery.afterMs, growing(card, BACK_OFF_MS, MOST_BACK_OFF_MS)));
+        return scheduleRetry(
+          card,
+          delivery,
+          Math.max(delivery.afterMs, computeBackoff(card, RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS)),
+        );
       default:
         return assertNever(delivery);
     }
   }
 
-  async function tryAgain(
+  async function scheduleRetry(
     card: Card,
-    { kind, reason }: Extract<Delivery, { kind: 'blocked' | 'retry' }>,
+    { kind, reason }: Extract<DeliveryResult, { kind: 'blocked' | 'retry' }>,
     pause: number,
-  ): Promise<Due> {
+  ): Promise<NextAttempt> {
     const { platform, channel } = card.address;
     failed.set(card.id, { revision: card.revision, isBlocked: kind === 'blocked', platform, channel });
     log.warn('a card was not delivered and is tried again', { card: card.id, attempts: card.attempts, pause, reason });
@@ -163,7 +182,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     return { inMs: pause, isStuck: kind === 'blocked' };
   }
 
-  async function giveUp(card: Card, reason: string): Promise<Due> {
+  async function dropCard(card: Card, reason: string): Promise<NextAttempt> {
     failed.delete(card.id);
     log.warn('a card can not be delivered and is given up', { card: card.id, reason });
     await store.recordDeliveryFailure({ card: card.id, notBefore: 0, gone: true, reason });
@@ -173,7 +192,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   return { deliver };
 }
 
-/** Twice as long after each failure. */
-function growing({ attempts }: Card, first: number, most: number): number {
-  return Math.min(first * 2 ** Math.min(attempts, 10), most);
+/** Exponential backoff: the delay doubles after each failure. */
+function computeBackoff({ attempts }: Card, initialMs: number, maxMs: number): number {
+  return Math.min(initialMs * 2 ** Math.min(attempts, 10), maxMs);
 }

@@ -1,41 +1,45 @@
 /**
- * How often cards that show progress may be edited: a platform counts all edits together, so that several runs at once share what one
- * run may have. Pure but for its memory.
+ * Throttles edits of progress cards. A chat platform applies one rate limit to all edits, so concurrent runs share the
+ * edit rate of a single run.
  */
 import type { Platform } from '../domain/policy/person.ts';
 import type { Card } from '../ports/store.ts';
 
-export interface Pace {
-  /** Time until the card may be edited again, in ms; 0 or less when it may. */
-  pauseOf(card: Card, now: number): number;
-  shown(card: Card, now: number): void;
+export interface EditThrottle {
+  /** Returns the time in ms until the card may be edited again. 0 or less means that it may be edited now. */
+  getDelayMs(card: Card, now: number): number;
+  recordDelivery(card: Card, now: number): void;
 }
 
-/** A card that was edited within this time is taken for one that will be again. */
-const LIVELY_MS = 30_000;
+/** A card that was edited within this time counts as active and takes a share of the edit rate. */
+const ACTIVE_WINDOW_MS = 30_000;
 
-interface Shown {
+interface LastDelivery {
   readonly platform: Platform;
   readonly at: number;
   readonly wasEdit: boolean;
 }
 
-export function createPace(minEditMs: number): Pace {
-  const last = new Map<string, Shown>();
+export function createEditThrottle(minEditMs: number): EditThrottle {
+  const deliveries = new Map<string, LastDelivery>();
 
-  function lively(platform: Platform, now: number): number {
-    return [...last.values()].filter((one) => one.wasEdit && one.platform === platform && now - one.at < LIVELY_MS)
-      .length;
+  function countActiveCards(platform: Platform, now: number): number {
+    return [...deliveries.values()].filter(
+      (delivery) => delivery.wasEdit && delivery.platform === platform && now - delivery.at < ACTIVE_WINDOW_MS,
+    ).length;
   }
 
   return {
-    pauseOf({ id, address }, now) {
-      const shown = last.get(id);
-      return shown === undefined ? 0 : shown.at + minEditMs * Math.max(1, lively(address.platform, now)) - now;
+    getDelayMs({ id, address }, now) {
+      const previous = deliveries.get(id);
+      return previous === undefined
+        ? 0
+        : previous.at + minEditMs * Math.max(1, countActiveCards(address.platform, now)) - now;
     },
-    shown({ id, address, externalId, subject }, now) {
-      for (const [old, { at }] of last) if (now - at > LIVELY_MS) last.delete(old);
-      if (subject.kind === 'run') last.set(id, { platform: address.platform, at: now, wasEdit: externalId !== null });
+    recordDelivery({ id, address, externalId, subject }, now) {
+      for (const [cardId, { at }] of deliveries) if (now - at > ACTIVE_WINDOW_MS) deliveries.delete(cardId);
+      if (subject.kind === 'run')
+        deliveries.set(id, { platform: address.platform, at: now, wasEdit: externalId !== null });
     },
   };
 }

@@ -1,61 +1,64 @@
 /**
- * Delivery of cards: what the store says is behind is rendered at that moment and posted or edited, so that several changes become
- * one edit. Durable, since it keeps nothing that the store doesn't; a slow or broken chat never holds up a run, nor another chat.
- * Owns when the next round is; what one delivery does is in `deliver.ts`.
+ * The outbox delivers pending cards. A card is rendered at delivery time and then posted or edited, so several changes
+ * collapse into one edit. Pending cards are kept in Lockstep's database and survive a restart. A slow or broken chat
+ * platform never delays a run or another platform. This module schedules the delivery rounds, and `deliver.ts` delivers
+ * a single card.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { Platform } from '../domain/policy/person.ts';
 import type { Card } from '../ports/store.ts';
-import { createDeliverer, type Deliverer, type Due, type OutboxDeps } from './deliver.ts';
+import { createDeliverer, type Deliverer, type NextAttempt, type OutboxDeps } from './deliver.ts';
 
 export type { OutboxDeps } from './deliver.ts';
 
 export interface Outbox {
-  /** Something may be due. Never waits and never throws. */
+  /** Signals that a card may be due. Never blocks and never throws. */
   kick(): void;
   /**
-   * Resolves when nothing is behind that this process has a chat for, but for what waits until a person has mended something. With a
-   * platform, when that is so there.
+   * Resolves when no cards are pending on the connected platforms, or on the given platform. Cards that are blocked
+   * until an administrator fixes something are ignored.
    */
   idle(platform?: Platform): Promise<void>;
-  /** Finishes the deliveries that are under way and begins no other. */
+  /** Finishes the deliveries in progress and starts no new ones. */
   stop(): Promise<void>;
 }
 
 const MIN_EDIT_MS = 2_000;
-/** Longest time between two rounds while something is behind, in ms. */
-const ROUND_MS = 2_000;
-/** The same while all of it waits for a person. */
-const STUCK_ROUND_MS = 30_000;
-const STORE_PAUSE_MS = 5_000;
+/** The maximum interval between delivery rounds while cards are pending. */
+const ROUND_INTERVAL_MS = 2_000;
+/** The maximum interval between delivery rounds while all pending cards are blocked. */
+const BLOCKED_ROUND_INTERVAL_MS = 30_000;
+const STORE_RETRY_MS = 5_000;
 
-/** One lane per platform: a delivery that hangs on one holds up nothing on another. */
+/** Creates one worker per platform, so that a hanging delivery on one platform does not delay the others. */
 export function createOutbox(deps: OutboxDeps): Outbox {
   const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS);
-  const lanes = new Map([...deps.chats.keys()].map((platform) => [platform, createLane(deps, deliverer, platform)]));
+  const workers = new Map(
+    [...deps.chats.keys()].map((platform) => [platform, createWorker(deps, deliverer, platform)]),
+  );
   return {
     kick() {
-      for (const lane of lanes.values()) lane.kick();
+      for (const worker of workers.values()) worker.kick();
     },
     async idle(platform) {
-      if (platform === undefined) await Promise.all([...lanes.values()].map((lane) => lane.idle()));
-      else await lanes.get(platform)?.idle();
+      if (platform === undefined) await Promise.all([...workers.values()].map((worker) => worker.idle()));
+      else await workers.get(platform)?.idle();
     },
     async stop() {
-      await Promise.all([...lanes.values()].map((lane) => lane.stop()));
+      await Promise.all([...workers.values()].map((worker) => worker.stop()));
     },
   };
 }
 
-function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform): Outbox {
+function createWorker(deps: OutboxDeps, deliverer: Deliverer, platform: Platform): Outbox {
   const stopping = new AbortController();
   let isKicked = false;
   let wake = new AbortController();
   let running: Promise<void> | null = null;
-  let idlers: (() => void)[] = [];
+  let idleWaiters: (() => void)[] = [];
 
-  function tellIdlers(): void {
-    for (const tell of idlers.splice(0)) tell();
+  function notifyIdleWaiters(): void {
+    for (const notify of idleWaiters.splice(0)) notify();
   }
 
   function kick(): void {
@@ -65,36 +68,39 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
     running = startRounds().finally(() => {
       running = null;
       if (isKicked && !stopping.signal.aborted) kick();
-      else tellIdlers();
+      else notifyIdleWaiters();
     });
   }
 
-  /** A card belongs to no command, also when one made it: no adapter may take it for the answer to that one. */
-  const startRounds = AsyncResource.bind(() => rounds());
+  /**
+   * Runs deliveries outside the async context of the command that triggered them, so that no adapter mistakes a card
+   * for the reply to that command.
+   */
+  const startRounds = AsyncResource.bind(() => runRounds());
 
-  async function rounds(): Promise<void> {
+  async function runRounds(): Promise<void> {
     while (!stopping.signal.aborted) {
       isKicked = false;
       wake = new AbortController();
-      const wait = await round();
+      const wait = await runRound();
       if (wait === null) return;
       if (wait > 0) await deps.timers.sleep(wait, wake.signal);
     }
   }
 
-  /** Time until the next round; null when nothing is behind. */
-  async function round(): Promise<number | null> {
+  /** Runs one delivery round. Returns the delay until the next round, or null if no cards are pending. */
+  async function runRound(): Promise<number | null> {
     try {
-      const behind = await findBehind(deps, platform);
-      if (behind.length === 0) return isKicked ? 0 : null;
-      const left = await deliverAll(deliverer, behind, stopping.signal);
+      const pending = await loadPendingCards(deps, platform);
+      if (pending.length === 0) return isKicked ? 0 : null;
+      const next = await deliverAll(deliverer, pending, stopping.signal);
       if (isKicked) return 0;
-      if (left.isStuck) tellIdlers();
-      return left.inMs;
+      if (next.isStuck) notifyIdleWaiters();
+      return next.inMs;
     } catch (cause) {
       if (stopping.signal.aborted) return null;
       deps.log.error('the outbox could not use the store', {}, cause);
-      return STORE_PAUSE_MS;
+      return STORE_RETRY_MS;
     }
   }
 
@@ -103,7 +109,7 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
     idle() {
       if (stopping.signal.aborted) return running ?? Promise.resolve();
       return new Promise((resolve) => {
-        idlers.push(resolve);
+        idleWaiters.push(resolve);
         kick();
       });
     },
@@ -115,22 +121,25 @@ function createLane(deps: OutboxDeps, deliverer: Deliverer, platform: Platform):
   };
 }
 
-/** All that is behind, oldest first, whether its time has come or not. */
-async function findBehind({ store }: OutboxDeps, platform: Platform): Promise<readonly Card[]> {
-  const behind = await store.dueCards(Number.MAX_SAFE_INTEGER);
-  return behind.filter(({ address }) => address.platform === platform);
+/** Loads all pending cards of a platform, oldest first, including those that are not due yet. */
+async function loadPendingCards({ store }: OutboxDeps, platform: Platform): Promise<readonly Card[]> {
+  const pending = await store.dueCards(Number.MAX_SAFE_INTEGER);
+  return pending.filter(({ address }) => address.platform === platform);
 }
 
-/** In their order: a parent is there before its children. Returns the wait for what is left, and whether all of it is stuck. */
-async function deliverAll(deliverer: Deliverer, behind: readonly Card[], stopping: AbortSignal): Promise<Due> {
+/**
+ * Delivers the cards in order, so that a parent is posted before its children. Returns the delay until the next round,
+ * and whether all cards are blocked.
+ */
+async function deliverAll(deliverer: Deliverer, pending: readonly Card[], stopping: AbortSignal): Promise<NextAttempt> {
   const stuck = new Set<string>();
   let inMs = Number.MAX_SAFE_INTEGER;
-  for (const card of behind) {
+  for (const card of pending) {
     if (stopping.aborted) break;
-    const due = await deliverer.deliver(card, behind, stuck);
+    const due = await deliverer.deliver(card, pending, stuck);
     if (due.isStuck) stuck.add(card.id);
     inMs = Math.min(inMs, due.inMs);
   }
-  const isStuck = stuck.size === behind.length;
-  return { inMs: Math.min(inMs, isStuck ? STUCK_ROUND_MS : ROUND_MS), isStuck };
+  const isStuck = stuck.size === pending.length;
+  return { inMs: Math.min(inMs, isStuck ? BLOCKED_ROUND_INTERVAL_MS : ROUND_INTERVAL_MS), isStuck };
 }

@@ -1,12 +1,15 @@
-/** The promise's value, or `undefined` as soon as the signal fires. Leaves no listener on a signal that outlives the promise. */
-export async function orStopped<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+/**
+ * Resolves with the promise's value, or with `undefined` as soon as the signal aborts. Removes its listener when the
+ * promise settles, so a long-lived signal does not accumulate listeners.
+ */
+export async function raceWithAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   if (signal.aborted) {
     void promise.catch(() => undefined);
     return undefined;
   }
   return await new Promise<T | undefined>((resolve, reject) => {
-    const stop = (): void => resolve(undefined);
-    signal.addEventListener('abort', stop, { once: true });
-    void promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
+    const onAbort = (): void => resolve(undefined);
+    signal.addEventListener('abort', onAbort, { once: true });
+    void promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
   });
 }

@@ -1,57 +1,71 @@
 /**
- * Port: one chat platform. Three verbs; the adapter renders, clamps and talks to its SDK. Resolves, never rejects, for what a
- * platform or a network can do.
+ * Port for one chat platform. The adapter renders messages, fits them to the platform's size limits and calls its SDK.
+ * Platform and network errors are returned as values, never thrown.
  */
 import type { Message } from '../chat/message.ts';
-import type { Data } from '../domain/json-output.ts';
+import type { JsonOutput } from '../domain/json-output.ts';
 import type { Platform } from '../domain/policy/person.ts';
 
-/** Where a message goes. Ids are the platform's own, as opaque strings. */
+/** The destination of a message. Ids are opaque, platform-specific strings. */
 export interface Address {
   readonly platform: Platform;
   readonly channel: string;
-  /** Set for a reply that only this person may see. */
+  /** The recipient of an ephemeral reply that only this user can see. Null for a public message. */
   readonly user: string | null;
-  /** External id of the thread's root message, or null for a root message. */
+  /** The platform's id of the thread's root message, or null for a top-level message. */
   readonly thread: string | null;
 }
 
-/** A file that goes with a message: an export, a picture. `image` blocks name it. */
-export interface FilePart {
-  /** Without directories, [A-Za-z0-9._-] alone. */
+/** A file attached to a message, such as an export or a chart. `image` blocks refer to it by name. */
+export interface FileAttachment {
+  /** A file name without directories, limited to [A-Za-z0-9._-]. */
   readonly name: string;
   readonly mime: string;
   readonly bytes: Uint8Array;
 }
 
-export interface Rendered {
+export interface RenderedMessage {
   readonly message: Message;
-  readonly data: Data | null;
-  readonly files?: readonly FilePart[];
-  /** Principals whom the first posting of this card calls; an edit calls nobody. Each platform takes its own. */
+  readonly data: JsonOutput | null;
+  readonly files?: readonly FileAttachment[];
+  /**
+   * The principals to mention when the card is first posted. Edits mention no one. Each platform uses only its own
+   * principals.
+   */
   readonly calls?: readonly string[];
-  /** A state on the way: another one follows by itself. Left out where each message is one of few. */
+  /**
+   * Marks a progress update that a later message will supersede. Adapters may skip it, for example where the number of
+   * replies is limited.
+   */
   readonly interim?: true;
 }
 
-export type Delivery =
+export type DeliveryResult =
   | { readonly kind: 'delivered'; readonly externalId: string }
-  /** Passes by itself; also every refusal that is not known. */
+  /** A transient error. Unrecognized errors are also treated as transient. */
   | { readonly kind: 'retry'; readonly afterMs: number; readonly reason: string }
-  /** Refused until somebody mends it: the bot invited, a permission given. The reason says how. */
+  /**
+   * Delivery fails until an administrator fixes something, such as inviting the bot or granting a permission. `reason`
+   * explains how.
+   */
   | { readonly kind: 'blocked'; readonly reason: string }
-  /** Will never work: the message or its place is no more. */
+  /** A permanent error: the message or its channel or thread no longer exists. */
   | { readonly kind: 'gone'; readonly reason: string };
 
 export interface ChatPort {
   readonly platform: Platform;
-  /** An edit costs nothing there, so that none is held back. */
+  /** Set if edits are not rate limited on this platform, so that they need no throttling. */
   readonly hasFreeEdits?: true;
-  /** `nonce` makes a repeated post of the same card one message, where the platform can. */
-  post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery>;
-  edit(address: Address, externalId: string, rendered: Rendered): Promise<Delivery>;
-  /** The groups of that person as the platform has them now; null when it can't say. Absent where they cannot be looked up. Never rejects. */
+  /** `nonce` deduplicates repeated posts of the same card on platforms that support it. */
+  post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
+  edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;
+  /**
+   * Fetches a user's current groups from the platform. Returns null if the lookup fails, and never rejects. Absent if
+   * the platform has no group lookup.
+   */
   groupsOf?(id: string): Promise<readonly string[] | null>;
-  /** Where a browser shows that message; null when it can't be found out. Absent where messages have no address. */
+  /**
+   * Returns a web link to a message, or null if it cannot be determined. Absent if the platform has no message links.
+   */
   linkTo?(address: Address, externalId: string): Promise<string | null>;
 }

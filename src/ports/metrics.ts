@@ -1,33 +1,38 @@
-/** Port: what is counted for whoever watches Lockstep from outside. Both return at once and never throw. No run ids and no people. */
+/**
+ * Port for recording metrics for external monitoring. Both methods return immediately and never throw. Metrics contain
+ * no run ids or user identities.
+ */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Severity } from '../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../domain/common/ids.ts';
 import type { StepState } from '../domain/run/run.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 
-/** What one look at a cluster saw. */
-export interface LookFigures {
+/** The result of one cluster probe. */
+export interface ProbeMetrics {
   readonly cluster: ClusterName;
-  /** ms UTC. */
+  /** Epoch ms. */
   readonly startedAt: number;
   readonly endedAt: number;
-  /** Every member answered. */
+  /** Whether every member responded. */
   readonly isComplete: boolean;
-  /** Every member serves and nothing is out of step; false also where nobody can say. */
+  /**
+   * Whether every member is online and no finding marks the cluster as unhealthy. Also false if the state is unknown.
+   */
   readonly isInStep: boolean;
   readonly members: readonly { readonly member: MemberName; readonly state: MemberState }[];
   readonly findings: readonly { readonly kind: FindingKind; readonly severity: Severity }[];
 }
 
-/** A step of a run on one member, once it is known what became of it. */
-export interface StepFigures {
-  /** As in `back-up`, `refresh`. */
+/** A step on one member, recorded once its outcome is known. */
+export interface StepMetrics {
+  /** The step type, such as `back-up` or `refresh`. */
   readonly kind: string;
   readonly state: StepState;
   readonly tookMs: number;
 }
 
 export interface Metrics {
-  looked(look: LookFigures): void;
-  stepped(step: StepFigures): void;
+  recordProbe(probe: ProbeMetrics): void;
+  recordStep(step: StepMetrics): void;
 }

@@ -1,11 +1,11 @@
 /**
- * Port: turn a card's subject into a message at the moment of delivery. The outbox stores references, never rendered text, so
- * that several changes become one edit. Implemented in `app`.
+ * Port for rendering a card's subject into a message at delivery time. The outbox stores references instead of rendered
+ * text, so that several changes collapse into one edit. Implemented in `src/app`.
  */
 import type { CardSubject } from './store.ts';
-import type { Rendered } from './chat.ts';
+import type { RenderedMessage } from './chat.ts';
 
-export interface Present {
-  /** Null when there is nothing to say any more. */
-  render(subject: CardSubject): Promise<Rendered | null>;
+export interface CardPresenter {
+  /** Returns null if there is nothing left to show. */
+  render(subject: CardSubject): Promise<RenderedMessage | null>;
 }

@@ -1,21 +1,24 @@
 /**
- * Port: durable state. Every method is one atomic commit; none does two things that could come apart in a crash. Mutations take
- * the timeline entries that belong to them. Whatever changes a run also raises the revision of its cards, which is the outbox.
- * Throws only when the store itself is broken (disk full, corrupt): that is a `StoreError`.
+ * Port for Lockstep's database. Every method is a single atomic transaction, so a crash cannot leave an operation half
+ * done. Mutations take the timeline entries that belong to them. Any change to a run also increments the revision of
+ * its cards, which queues them in the outbox. Storage failures (disk full, corruption) throw a `StoreError`.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/common/ids.ts';
-import type { Because } from '../domain/incident/lead-up.ts';
+import type { IncidentCause } from '../domain/incident/lead-up.ts';
 import type { IncidentChange } from '../domain/incident/incident-machine.ts';
-import type { Incident, IncidentState, Moment, NewIncident } from '../domain/incident/incident.ts';
+import type { Incident, IncidentState, Attribution, NewIncident } from '../domain/incident/incident.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import type { Result } from '../domain/common/result.ts';
 import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run/run.ts';
-import type { RunSays } from '../domain/message-params/run.ts';
-import type { StepSays } from '../domain/message-params/step.ts';
+import type { RunEvent } from '../domain/message-params/run.ts';
+import type { StepNote } from '../domain/message-params/step.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { Address } from './chat.ts';
 
-/** The store itself is broken: disk full, corrupt, not writable. What was asked for was not committed, as far as can be known. */
+/**
+ * Lockstep's database has failed: it is full, corrupt or not writable. As far as can be determined, the operation was
+ * not committed.
+ */
 export class StoreError extends Error {
   readonly problem: Problem;
 
@@ -26,36 +29,39 @@ export class StoreError extends Error {
   }
 }
 
-/** No room for a write: what is there can still be read. */
-export function isFull(error: unknown): error is StoreError {
+/** Returns whether a write failed because the disk is full. Existing data can still be read. */
+export function isDiskFullError(error: unknown): error is StoreError {
   return error instanceof StoreError && error.problem.code === 'data-full';
 }
 
-/** No room, or another process holds the database: the same can be asked for again, since nothing of it was committed. */
-export function isPassing(error: unknown): error is StoreError {
-  return isFull(error) || (error instanceof StoreError && error.problem.code === 'data-busy');
+/**
+ * Returns whether the disk is full or another process has locked the database. Nothing was committed, so the operation
+ * can be retried.
+ */
+export function isTransientStoreError(error: unknown): error is StoreError {
+  return isDiskFullError(error) || (error instanceof StoreError && error.problem.code === 'data-busy');
 }
 
-/** What a card shows; rendered at delivery. */
+/** What a card shows. The subject is rendered at delivery time. */
 export type CardSubject =
   | { readonly kind: 'run'; readonly run: RunId }
   | { readonly kind: 'incident'; readonly incident: IncidentId }
-  /** One line in the thread of a run's or an incident's card. */
+  /** A single line in the thread of a run's or an incident's card. */
   | { readonly kind: 'timeline-entry'; readonly sequence: number };
 
 export interface Card {
   readonly id: string;
   readonly subject: CardSubject;
   readonly address: Address;
-  /** Card that this one hangs under: its external id becomes the thread once known. */
+  /** The id of the parent card. Once the parent is posted, this card is posted in its thread. */
   readonly parent: string | null;
-  /** Null until first delivered. */
+  /** The platform's message id. Null until the first delivery. */
   readonly externalId: string | null;
   readonly revision: number;
   readonly deliveredRevision: number;
   readonly attempts: number;
   readonly notBefore: number;
-  /** Why the last attempt failed, in words for people; null once it was delivered. */
+  /** A human-readable reason for the last failed attempt. Null after a successful delivery. */
   readonly lastFailure: string | null;
 }
 
@@ -66,7 +72,7 @@ export interface NewCard {
   readonly parent: string | null;
 }
 
-/** What a button means. The token itself is never stored, only its SHA-256. */
+/** The action behind a button. Only the SHA-256 of the button's token is stored, never the token. */
 export interface ActionRecord {
   readonly tokenHash: string;
   readonly kind: 'approve' | 'reject' | 'abort' | 'resume-retry' | 'resume-done';
@@ -76,48 +82,51 @@ export interface ActionRecord {
   readonly consumedAt: number | null;
 }
 
-export interface OpenIncident {
+export interface OpenIncidentRequest {
   readonly incident: NewIncident;
-  /** A resolved incident of the cluster is opened again when it was resolved at most this long ago, in ms. */
+  /** If the cluster's last incident was resolved at most this long ago, it is reopened instead. */
   readonly graceMs: number;
-  /** What it is opened for, where that is known: with it the entries are found that led to it. Absent when a person opens it. */
-  readonly because?: Because;
-  /** Added unless the incident has a card for everybody in that channel already. */
+  /** The known cause, used to find the entries that led up to the incident. Absent if a user opens the incident. */
+  readonly because?: IncidentCause;
+  /** A card to add, unless the incident already has a public card in that channel. */
   readonly card: { readonly id: string; readonly address: Address } | null;
-  /** The same in channels of other platforms. */
+  /** Cards to add in the same way in channels on other platforms. */
   readonly mirrors?: readonly { readonly id: string; readonly address: Address }[];
 }
 
-export interface OpenedIncident {
-  /** `joined`: the cluster had an open one, and nothing was changed but for its card. One that was mitigated is opened again by new harm. */
+export interface OpenIncidentResult {
+  /**
+   * `joined`: the cluster already had an open incident, and at most a card was added. A mitigated incident is
+   * `reopened` if there is new impact.
+   */
   readonly kind: 'opened' | 'joined' | 'reopened';
   readonly incident: Incident;
 }
 
-export type IncidentChanged =
+export type IncidentChangeResult =
   | { readonly kind: 'changed'; readonly incident: Incident }
-  /** Its state does not allow that. */
+  /** The incident's state does not allow the change. */
   | { readonly kind: 'refused'; readonly incident: Incident }
-  /** It can't be opened again while its cluster has another open one, the holder. */
+  /** The incident cannot be reopened, because its cluster has another open incident (`holder`). */
   | { readonly kind: 'held'; readonly incident: Incident; readonly holder: Incident };
 
 export interface DraftRun {
-  /** Steps as `pending`, state `awaiting-approval`. */
+  /** The new run, in state `awaiting-approval` with all steps `pending`. */
   readonly run: Run;
   /**
-   * Opened or joined in the same commit; the run is linked to it, and those of `cards` that everybody sees hang under the
-   * incident's card of their channel.
+   * An incident to open or join in the same transaction. The run is linked to it, and each public card in `cards` is
+   * threaded under the incident's card in its channel.
    */
-  readonly incident?: OpenIncident;
+  readonly incident?: OpenIncidentRequest;
   readonly actions: readonly Omit<ActionRecord, 'consumedAt'>[];
   readonly cards: readonly NewCard[];
   readonly entries: readonly NewTimelineEntry[];
 }
 
-export type Decided =
-  /** Recorded; more approvals are needed. */
+export type DecisionResult =
+  /** The approval was recorded, and more approvals are needed. */
   | { readonly kind: 'recorded'; readonly run: Run }
-  /** Recorded, and the run is now `approved` or `rejected`. */
+  /** The decision was recorded, and the run is now `approved` or `rejected`. */
   | { readonly kind: 'decided'; readonly run: Run }
   | { readonly kind: 'not-pending'; readonly run: Run }
   | { readonly kind: 'already-by-you'; readonly run: Run }
@@ -130,53 +139,56 @@ export interface StepChange {
   readonly state: StepState;
   readonly at: number;
   readonly exitCode: number | null;
-  readonly note: StepSays | null;
+  readonly note: StepNote | null;
   /** At most 2 kB. */
   readonly output: string | null;
-  /** On whose word it is done; absent where it was seen. */
+  /** The user who manually marked the step as done. Absent if Lockstep observed the outcome. */
   readonly takenBy?: string;
   readonly entries: readonly NewTimelineEntry[];
 }
 
 export interface StateChange {
   readonly run: RunId;
-  /** The change is refused when the run is in none of these. */
+  /** The change is refused unless the run is in one of these states. */
   readonly from: readonly RunState[];
   readonly to: RunState;
   readonly at: number;
-  readonly explanation: readonly RunSays[] | null;
+  readonly explanation: readonly RunEvent[] | null;
   readonly entries: readonly NewTimelineEntry[];
-  /** Buttons that the new state offers. */
+  /** The buttons to offer in the new state. */
   readonly actions?: readonly Omit<ActionRecord, 'consumedAt'>[];
-  /** Add one to `resumes`. */
+  /** Whether to increment the run's `resumes` counter. */
   readonly countResume?: boolean;
-  /** The run's incident becomes `mitigated` with it, for this reason, where its state allows that. */
+  /** If set, the run's incident is marked as `mitigated` with this reason, provided that its state allows it. */
   readonly mitigates?: string;
-  /** Another run that this one undid: `rolled-back` in the same commit, where its state allows that; else nothing of it happens. */
-  readonly undoes?: Undone;
+  /**
+   * Another run that this run has rolled back. It becomes `rolled-back` in the same transaction if its state allows it,
+   * and is otherwise left untouched.
+   */
+  readonly undoes?: RolledBackRun;
 }
 
-export interface Undone {
+export interface RolledBackRun {
   readonly run: RunId;
-  readonly explanation: readonly RunSays[];
+  readonly explanation: readonly RunEvent[];
   readonly entries: readonly NewTimelineEntry[];
 }
 
 export interface TimelineQuery {
-  /** Null for what belongs to no cluster. */
+  /** Null selects entries that belong to no cluster. */
   readonly cluster?: ClusterName | null;
   readonly run?: RunId;
   readonly incident?: IncidentId;
   readonly kind?: TimelineEntry['kind'];
-  /** Entries beyond this number. */
+  /** Selects entries with a higher sequence number. */
   readonly after?: number;
-  /** Entries up to this number. */
+  /** Selects entries up to and including this sequence number. */
   readonly until?: number;
   readonly limit?: number;
 }
 
 export interface Store {
-  /** Fails with the holder when the cluster has an active run (any state that is not ended). */
+  /** Creates a run. If the cluster already has a run that has not ended, returns that run as the error. */
   draftRun(draft: DraftRun): Promise<Result<Run, Run>>;
   findRun(id: RunId): Promise<Run | null>;
   /** Newest first. */
@@ -187,34 +199,48 @@ export interface Store {
   }): Promise<readonly Run[]>;
   findActiveRun(cluster: ClusterName): Promise<Run | null>;
   /**
-   * Records an approval or a rejection; the run becomes `approved` when `required` approvals of different people are there, and
-   * `rejected` by one rejection, also of somebody who approved before. At or after `expiresAt` (by `record.at`) it becomes
-   * `expired` instead. Entries are appended for `recorded` and `decided` alone; an expiry puts its own on record.
+   * Records an approval or a rejection. The run becomes `approved` once `required` different people have approved it.
+   * It becomes `rejected` after one rejection, even from a user who approved earlier. If `record.at` is at or after
+   * `expiresAt`, it becomes `expired` instead. `entries` are appended only for the results `recorded` and `decided`; an
+   * expiry appends its own entry.
    */
   decide(input: {
     readonly run: RunId;
     readonly record: ApprovalRecord;
     readonly required: number;
     readonly entries: readonly NewTimelineEntry[];
-    /** Consumed in the same commit when the run is decided; while approvals are missing, the next person presses the same button. */
+    /**
+     * The button's token, consumed in the same transaction once the run is decided. Until then, further approvers can
+     * click the same button.
+     */
     readonly tokenHash: string | null;
-    /** Stored in the same commit, and only if the decision is recorded. */
+    /** Stored in the same transaction, and only if the decision is recorded. */
     readonly meta?: { readonly key: string; readonly value: string };
-  }): Promise<Decided>;
-  /** Every pending run whose time is over becomes `expired`, each with an entry of that kind. Returns them. */
+  }): Promise<DecisionResult>;
+  /**
+   * Marks every pending run past its deadline as `expired`, appends an `expired` entry for each, and returns these
+   * runs.
+   */
   expireRuns(now: number): Promise<readonly Run[]>;
-  /** Refused with the run as it is when it is in none of `from`; throws for a transition that the run machine doesn't know. */
+  /**
+   * Changes a run's state. If the run is in none of the `from` states, returns the unchanged run as the error. Throws
+   * if the run state machine does not allow the transition.
+   */
   changeState(change: StateChange): Promise<Result<Run, Run>>;
   /**
-   * Commit the intent: state `started`, attempts + 1. Must be durable before anything is sent. Refused, with the run as it is, once
-   * an abort was asked for: in the same commit, so that none can come between. Throws when the run is not `running`.
+   * Records the intent to execute a step: sets its state to `started` and increments its attempts. This must be durable
+   * before anything is sent to the member. If an abort has been requested, returns the unchanged run as the error; the
+   * check is in the same transaction, so an abort cannot slip in between. Throws if the run is not `running`.
    */
   recordIntent(
     change: Omit<StepChange, 'state' | 'exitCode' | 'note' | 'output' | 'takenBy'>,
   ): Promise<Result<Run, Run>>;
-  /** Commit what became of it. */
+  /** Records the outcome of a step. */
   recordOutcome(change: StepChange): Promise<Run>;
-  /** Keeps who asked first; a repeated request, or one for a run that has ended, changes and appends nothing. */
+  /**
+   * Records the first abort request. A repeated request, or a request for a run that has ended, changes nothing and
+   * appends no entries.
+   */
   requestAbort(input: {
     readonly run: RunId;
     readonly by: string;
@@ -224,18 +250,21 @@ export interface Store {
   findAction(tokenHash: string): Promise<ActionRecord | null>;
 
   /**
-   * The cluster's open incident instead of a new one; or one that was resolved a moment ago, opened again. The entry of an opening
-   * names those on record that led to it, in the same commit.
+   * Opens an incident, unless the cluster has an open incident to join or a recently resolved one to reopen. The
+   * opening entry, written in the same transaction, lists the earlier entries that led up to the incident.
    */
-  openIncident(open: OpenIncident): Promise<OpenedIncident>;
-  /** The entry of the change is made and appended in the same commit, and its cards are raised. Throws for an unknown id. */
+  openIncident(open: OpenIncidentRequest): Promise<OpenIncidentResult>;
+  /**
+   * Applies a change, appends its timeline entry and increments the revision of the incident's cards, all in one
+   * transaction. Throws for an unknown id.
+   */
   changeIncident(input: {
     readonly incident: IncidentId;
     readonly change: IncidentChange;
-    readonly moment: Moment;
-  }): Promise<IncidentChanged>;
+    readonly moment: Attribution;
+  }): Promise<IncidentChangeResult>;
   findIncident(id: IncidentId): Promise<Incident | null>;
-  /** The one of the cluster that is not resolved. */
+  /** Returns the cluster's unresolved incident, if any. */
   findOpenIncident(cluster: ClusterName): Promise<Incident | null>;
   /** Newest first. */
   listIncidents(query: {
@@ -245,40 +274,43 @@ export interface Store {
   }): Promise<readonly Incident[]>;
 
   /**
-   * An entry without an incident gets that of its run, else the open one of its cluster, in the commit that appends it: here and
-   * in every other method that takes entries.
+   * Appends entries to the timeline. An entry without an incident is assigned its run's incident, or else its cluster's
+   * open incident, in the same transaction. This applies to every method that takes entries.
    */
   appendTimeline(entries: readonly NewTimelineEntry[], recordedAt: number): Promise<readonly TimelineEntry[]>;
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
-  /** Oldest first; with a limit, the newest so many. Those of an incident include what led to it. */
+  /**
+   * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include its
+   * lead-up.
+   */
   listTimeline(query: TimelineQuery): Promise<readonly TimelineEntry[]>;
   countTimeline(query: Omit<TimelineQuery, 'limit'>): Promise<number>;
-  /** Last sequence and hash, null when empty. */
+  /** Returns the sequence number and hash of the last entry, or null if the timeline is empty. */
   timelineHead(): Promise<{ readonly sequence: number; readonly hash: string } | null>;
 
-  /** Revision 1, so due at once. A card whose id is already there stays as it is. */
+  /** Adds a card with revision 1, which is due immediately. An existing card with the same id is left unchanged. */
   addCard(card: NewCard): Promise<Card>;
   findCard(id: string): Promise<Card | null>;
   listCards(subject: CardSubject): Promise<readonly Card[]>;
-  /** The card that was delivered there as that message: what a thread belongs to. */
-  findCardAt(place: {
+  /** Finds the card that was delivered as the given message, for example to determine what a thread is about. */
+  findCardAt(location: {
     readonly platform: Address['platform'];
     readonly channel: string;
     readonly externalId: string;
   }): Promise<Card | null>;
-  /** Cards whose delivered revision is behind, and whose `notBefore` has come; oldest first. */
+  /** Returns the cards that have an undelivered revision and whose `notBefore` time has been reached, oldest first. */
   dueCards(now: number): Promise<readonly Card[]>;
-  /** Number of cards that are behind, due or not. */
+  /** Returns the number of cards that have an undelivered revision, whether or not they are due. */
   pendingCards(): Promise<number>;
-  /** Raise a card's revision without a run change (a click that only re-renders). */
+  /** Increments a card's revision without changing its run, for a button click that only re-renders the card. */
   touchCard(id: string): Promise<void>;
-  /** Sets attempts and `notBefore` back to 0; never lowers the delivered revision. */
+  /** Records a successful delivery and resets `attempts` and `notBefore` to 0. Never lowers the delivered revision. */
   recordDelivery(input: {
     readonly card: string;
     readonly revision: number;
     readonly externalId: string;
   }): Promise<void>;
-  /** A card that is `gone` is never due again. */
+  /** Records a failed delivery. A card marked as `gone` is never due again. */
   recordDeliveryFailure(input: {
     readonly card: string;
     readonly notBefore: number;
@@ -286,10 +318,13 @@ export interface Store {
     readonly reason: string;
   }): Promise<void>;
 
-  /** True the first time a delivery id is seen, false ever after. Ids older than a day may be forgotten. */
+  /**
+   * Deduplicates incoming events: returns true only the first time that a delivery id is seen. Ids older than a day may
+   * be forgotten.
+   */
   claimDelivery(id: string, now: number): Promise<boolean>;
 
-  /** Small facts of the installation: id, caches. */
+  /** Key-value storage for small installation data, such as its id and caches. */
   getMeta(key: string): Promise<string | null>;
   setMeta(key: string, value: string): Promise<void>;
   close(): Promise<void>;

@@ -1,33 +1,36 @@
 /**
- * Ports for what a pure program can't have by itself: time, randomness, timers, a log. Everything outside `adapters`,
- * `rehearsal` and the composition root takes them from here, so that tests own the clock.
+ * Ports for time, randomness, timers and logging. All code outside the adapters, the simulator and the composition root
+ * uses these ports, so that tests can control the clock.
  */
 export interface Clock {
-  /** Wall clock, ms since the epoch, UTC. */
+  /** Wall-clock time in epoch ms. */
   nowMs(): number;
-  /** Monotonic, ms, for durations. */
+  /** Monotonic time in ms, for measuring durations. */
   monotonicMs(): number;
 }
 
 export interface Ids {
-  /** `r` and six characters of [0-9a-z]. */
+  /** Returns `r` followed by six characters from [0-9a-z]. */
   runId(): string;
-  /** `i` and six characters of [0-9a-z]. */
+  /** Returns `i` followed by six characters from [0-9a-z]. */
   incidentId(): string;
-  /** An opaque one-use token, 128 bits or more, URL-safe. */
+  /** Returns an opaque, URL-safe, single-use token of at least 128 bits. */
   token(): string;
-  /** A message id, unique within the installation. */
+  /** Returns a message id that is unique within the installation. */
   messageId(): string;
 }
 
 export interface Timers {
-  /** Resolves after `ms`, or at once with `aborted` when the signal fires. Never rejects. */
+  /** Resolves with `elapsed` after `ms`, or with `aborted` as soon as the signal aborts. Never rejects. */
   sleep(ms: number, signal?: AbortSignal): Promise<'elapsed' | 'aborted'>;
 }
 
 export type LogFields = Readonly<Record<string, string | number | boolean | null>>;
 
-/** Static messages, fields for what varies; never remote output above 2 kB, never a secret. */
+/**
+ * Structured logger. Use static messages and put variable data in fields. Never log secrets or more than 2 kB of member
+ * output.
+ */
 export interface Log {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

@@ -1,36 +1,48 @@
 /**
- * Port: run one text on one member and say truthfully what became of it. Owns the outcome union and its contract; holds no
- * SSH. Implemented by `adapters/ssh`. A caller never needs a try/catch: what can go wrong with a member is a value.
+ * Port for running a script on a member and reporting the outcome accurately. Implemented in `src/adapters/ssh`. Every
+ * failure that involves a member is returned as a value, so callers need no try/catch.
  */
 import type { Member, SshSettings } from '../domain/observation/cluster.ts';
 
 export interface ExecRequest {
-  /** POSIX `sh` text out of the step catalogue. Runs whole or not at all, through `sudo -n` where the cluster says so; finds its standard input empty. */
+  /**
+   * A predefined POSIX `sh` script. It runs only if it was received completely, through `sudo -n` if the cluster is
+   * configured for it, and with empty standard input.
+   */
   readonly text: string;
-  /** Upper bound in ms for the whole exec, queueing and connecting included. Past it the outcome is `timed-out`. */
+  /** The timeout for the whole exec, including queueing and connecting. When it expires, the outcome is `timed-out`. */
   readonly timeoutMs: number;
-  /** The text is not sent later than this after the request, so that its own time limit on the member ends within `timeoutMs`. */
+  /**
+   * The script is not sent later than this after the request, so that its own timeout on the member expires within
+   * `timeoutMs`.
+   */
   readonly startWithinMs?: number;
-  /** Cap in bytes for standard output and for standard error each; what is beyond is dropped and `truncated` says so. Default 1 MiB. */
+  /**
+   * The size limit for each of stdout and stderr. Excess output is dropped and `truncated` is set. Defaults to 1 MiB.
+   */
   readonly maxOutputBytes?: number;
-  /** Low priority, for probes: it queues behind steps, and may be interrupted and run again. So it must only read. */
+  /**
+   * Low priority, for probes: the script queues behind steps, and may be interrupted and run again. It must therefore
+   * be read-only.
+   */
   readonly yields?: boolean;
 }
 
 export interface ExecOutput {
-  /** What the text itself said, from its first byte; empty when it never began. */
+  /** The script's own output, from its first byte. Empty if the script never started. */
   readonly stdout: Uint8Array;
-  /** Also what a login shell said instead, when the text never began. */
+  /** If the script never started, this includes any output of the login shell. */
   readonly stderr: Uint8Array;
   readonly truncated: boolean;
-  /** Duration in ms, from the request to the outcome. */
+  /** The time from the request to the outcome. */
   readonly durationMs: number;
 }
 
 /**
- * What became of an exec, in order of precedence: where several are true the first of this list is reported.
- * Only `exited` and `signalled` say what the remote command did. `timed-out` and `lost` mean **unknown**: the command may be
- * running still. `host-key-refused`, `auth-failed` and `unreachable` mean that nothing was sent.
+ * The outcome of an exec. If several apply, the first in this list is reported.
+ *
+ * Only `exited` and `signalled` describe what the remote command did. `timed-out` and `lost` mean **unknown**: the
+ * command may still be running. `host-key-refused`, `auth-failed` and `unreachable` mean that nothing was sent.
  */
 export type ExecOutcome =
   | ({ readonly kind: 'exited'; readonly code: number } & ExecOutput)
@@ -44,21 +56,27 @@ export type ExecOutcome =
       readonly text: string;
     }
   | { readonly kind: 'auth-failed'; readonly text: string }
-  /** `isBusy`: its time ran out behind other commands, which says nothing about the member. */
+  /**
+   * `isBusy` means that the request timed out in the queue behind other commands, which implies nothing about the
+   * member.
+   */
   | { readonly kind: 'unreachable'; readonly reason: string; readonly isBusy?: true };
 
 export type HostKeyRefusal = 'unknown' | 'changed' | 'revoked' | 'known-hosts-unreadable';
 
-/** Where a member is and how to reach it. */
-export interface Target {
+/** A member and the SSH settings for reaching it. */
+export interface SshTarget {
   readonly cluster: string;
   readonly member: Member;
   readonly ssh: SshSettings;
 }
 
 export interface Transport {
-  /** Resolves, never rejects, for anything that a member, a network or a key can do. At most one exec per member is in flight; further ones queue. */
-  exec(target: Target, request: ExecRequest): Promise<ExecOutcome>;
-  /** Ends kept connections; execs in flight become `lost`. Idempotent. */
+  /**
+   * Runs a script. Never rejects for member, network or key errors. At most one exec per member is in flight, and
+   * further requests are queued.
+   */
+  exec(target: SshTarget, request: ExecRequest): Promise<ExecOutcome>;
+  /** Closes all persistent connections. Execs in flight end as `lost`. Idempotent. */
   close(): Promise<void>;
 }

@@ -1,94 +1,98 @@
 /**
- * Asks one member what the store offers it. Owns the way there: a transport of its own for each question, closed after it, so that
- * snapd waiting for the store holds up no probe and no run on that member, whose execs queue one behind the other.
+ * Asks a member which updates the snap store has for it. Each query uses its own transport and closes it afterward. A
+ * transport runs one exec per member at a time, so a slow snap store would otherwise delay probes and runs on that
+ * member.
  */
 import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
 import { err, type Result } from '../domain/common/result.ts';
-import type { Offer, OfferAnswer } from '../domain/observation/offer.ts';
+import type { AvailableUpdate, UpdateCheckResult } from '../domain/observation/offer.ts';
 import type { ChannelHead } from '../domain/observation/staging.ts';
-import { compileChannels, compileOffer, OFFER_S } from '../lxd/probe/update-script.ts';
+import { compileChannels, compileUpdateCheck, UPDATE_CHECK_TIMEOUT_S } from '../lxd/probe/update-script.ts';
 import { parseChannels } from '../lxd/parse/channels.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
-import { parseOffer } from '../lxd/parse/offer.ts';
-import type { Parsed, Parts } from '../lxd/parse/part.ts';
+import { parseAvailableUpdate } from '../lxd/parse/offer.ts';
+import type { Parsed, ProbeParts } from '../lxd/parse/part.ts';
 import type { Ids } from '../ports/system.ts';
-import type { Target, Transport } from '../ports/transport.ts';
-import { reachOf } from './reach.ts';
-import { UNREAD } from '../messages/unread.ts';
+import type { SshTarget, Transport } from '../ports/transport.ts';
+import { classifyExecFailure } from './reach.ts';
+import { PROBE_READ_ERRORS } from '../messages/unread.ts';
 
-export interface OfferReaderParts {
-  /** A new transport each time; the reader closes it. */
+export interface UpdateReaderDeps {
+  /** Creates a new transport on each call. The reader closes it. */
   readonly connect: () => Transport;
   readonly ids: Pick<Ids, 'token'>;
 }
 
-export interface OfferReader {
-  /** Resolves, never rejects, for anything that a member, snapd or the store can do; soon after `stopping`, with `unknown`. */
-  read(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<OfferAnswer>;
-  /** What each channel has for that member; none where nobody said. */
+export interface UpdateReader {
+  /**
+   * Checks for an available update. Never rejects for member, snapd or snap store errors. Resolves with `unknown` soon
+   * after `stopping` aborts.
+   */
+  read(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<UpdateCheckResult>;
+  /** Returns the head of each channel for the member, or an empty list if the query fails. */
   channels(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<readonly ChannelHead[]>;
 }
 
-/** The member's own bound, and connecting. */
-const TIMEOUT_MS = (OFFER_S + 20) * 1000;
+/** The script's own timeout on the member, plus time for connecting. */
+const TIMEOUT_MS = (UPDATE_CHECK_TIMEOUT_S + 20) * 1000;
 
-/** A question, and how its answer is read. */
-interface Question<T> {
+/** A query script and the parser for its output. */
+interface StoreQuery<T> {
   readonly compile: (nonce: string) => string;
-  readonly parse: (parts: Parts) => Parsed<T>;
+  readonly parse: (deps: ProbeParts) => Parsed<T>;
 }
 
-const OFFER: Question<Offer> = { compile: compileOffer, parse: parseOffer };
-const CHANNELS: Question<readonly ChannelHead[]> = { compile: compileChannels, parse: parseChannels };
+const UPDATE_QUERY: StoreQuery<AvailableUpdate> = { compile: compileUpdateCheck, parse: parseAvailableUpdate };
+const CHANNELS_QUERY: StoreQuery<readonly ChannelHead[]> = { compile: compileChannels, parse: parseChannels };
 
-export function createOfferReader(parts: OfferReaderParts): OfferReader {
-  async function askAlone<T>(
-    question: Question<T>,
+export function createUpdateReader(deps: UpdateReaderDeps): UpdateReader {
+  async function runOnNewTransport<T>(
+    query: StoreQuery<T>,
     cluster: ClusterConfig,
     member: Member,
     stopping: AbortSignal,
   ): Promise<Result<T, string>> {
-    if (stopping.aborted) return err(UNREAD.stopping());
-    const transport = parts.connect();
-    const end = (): void => void transport.close();
-    stopping.addEventListener('abort', end, { once: true });
+    if (stopping.aborted) return err(PROBE_READ_ERRORS.stopping());
+    const transport = deps.connect();
+    const closeTransport = (): void => void transport.close();
+    stopping.addEventListener('abort', closeTransport, { once: true });
     try {
-      return await ask(transport, parts, question, { cluster: cluster.name, member, ssh: cluster.ssh });
+      return await runQuery(transport, deps, query, { cluster: cluster.name, member, ssh: cluster.ssh });
     } finally {
-      stopping.removeEventListener('abort', end);
+      stopping.removeEventListener('abort', closeTransport);
       await transport.close();
     }
   }
 
   return {
     async read(cluster, member, stopping) {
-      const answer = await askAlone(OFFER, cluster, member, stopping);
-      return answer.ok ? answer.value : { kind: 'unknown', text: answer.error };
+      const result = await runOnNewTransport(UPDATE_QUERY, cluster, member, stopping);
+      return result.ok ? result.value : { kind: 'unknown', text: result.error };
     },
     async channels(cluster, member, stopping) {
-      const answer = await askAlone(CHANNELS, cluster, member, stopping);
-      return answer.ok ? answer.value : [];
+      const result = await runOnNewTransport(CHANNELS_QUERY, cluster, member, stopping);
+      return result.ok ? result.value : [];
     },
   };
 }
 
-async function ask<T>(
+async function runQuery<T>(
   transport: Transport,
-  { ids }: OfferReaderParts,
-  { compile, parse }: Question<T>,
-  target: Target,
+  { ids }: UpdateReaderDeps,
+  { compile, parse }: StoreQuery<T>,
+  target: SshTarget,
 ): Promise<Result<T, string>> {
   const nonce = ids
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
   const outcome = await transport.exec(target, { text: compile(nonce), timeoutMs: TIMEOUT_MS });
-  const reach = reachOf(outcome);
+  const reach = classifyExecFailure(outcome);
   if (reach !== null || outcome.kind !== 'exited') {
     return err(reach === null || !('text' in reach) ? outcome.kind : reach.text);
   }
   const frame = parseFrame(outcome.stdout, nonce);
   if (!frame.ok) return err(frame.error.text);
-  const answer = parse(frame.value.parts);
-  return answer.ok ? answer : err(`${answer.error.reason}: ${answer.error.text}`);
+  const result = parse(frame.value.parts);
+  return result.ok ? result : err(`${result.error.reason}: ${result.error.text}`);
 }

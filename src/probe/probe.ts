@@ -1,98 +1,116 @@
 /**
- * One look at a cluster: the probe text on every member side by side, each answer parsed as it comes. Owns the fan-out, the nonce,
- * the clock and the cache of measured binaries; what is true on a member is `lxd`'s, how it is reached is the transport's.
+ * Probes a cluster: runs the probe script on all members in parallel and parses each response as it arrives. This
+ * module handles the fan-out, the nonce, timestamps and the cache of measured binaries. The script and its parsers are
+ * in `src/lxd`, and the transport handles connections.
  */
 import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
-import type { ClusterObservation, MemberObservation, Reach } from '../domain/observation/observation.ts';
+import type { ClusterObservation, MemberObservation, Reachability } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
-import type { PatternValue } from '../lxd/parse/log.ts';
+import type { LogMatcher } from '../lxd/parse/log.ts';
 import { parseMember } from '../lxd/parse/member.ts';
 import { compileProbe } from '../lxd/probe/probe-script.ts';
 import type { Clock, Ids, Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
-import { reachOf } from './reach.ts';
+import { classifyExecFailure } from './reach.ts';
 
-export interface ProberParts {
+export interface ProberDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly ids: Pick<Ids, 'token'>;
   readonly log: Log;
   readonly releases: ReleaseTable;
-  readonly patterns: readonly PatternValue[];
-  /** This installation of Lockstep: markers of others are told apart from its own. */
+  readonly patterns: readonly LogMatcher[];
+  /** The id of this Lockstep installation, used to tell its own locks from those of other installations. */
   readonly installation?: string;
 }
 
 export interface ProbeOptions {
-  /** Called once per member as its answer, or its failure, is there. */
+  /** Called once per member, as soon as its probe succeeds or fails. */
   readonly onMember?: (observation: MemberObservation) => void;
-  /** Upper bound per member in ms, connecting included. Default 20 s. */
+  /** The timeout per member, including connecting. Defaults to 20 s. */
   readonly timeoutMs?: number;
-  /** Steps that wait for a member go first. */
+  /** Run at low priority, so that steps queued for a member go first. */
   readonly yields?: boolean;
 }
 
 export interface Prober {
-  /** Resolves, never rejects, for anything that a member can do: one that does not answer is an observation without facts. */
+  /**
+   * Probes all members. Never rejects because of a member: one that does not respond yields an observation without
+   * facts.
+   */
   probe(cluster: ClusterConfig, options?: ProbeOptions): Promise<ClusterObservation>;
 }
 
-/** Upper bound per member where nobody asks for another. */
+/** The default probe timeout per member. */
 export const PROBE_TIMEOUT_MS = 20_000;
-const OUTPUT_LIMIT = 4 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 
-/** Measured binaries per member: never shared, since a key is only as honest as the member that said it. */
+/**
+ * Caches measured binaries per member. Entries are never shared between members, because a cache key is only as
+ * trustworthy as the member that reported it.
+ */
 type BinaryCache = Map<string, ReadonlyMap<string, MeasuredBinary>>;
 
 async function probeMember(
-  parts: ProberParts,
+  deps: ProberDeps,
   cache: BinaryCache,
   cluster: ClusterConfig,
   member: Member,
   { timeoutMs = PROBE_TIMEOUT_MS, yields = false }: ProbeOptions,
 ): Promise<MemberObservation> {
-  const place = `${member.host}:${String(member.port)}`;
-  const knownBinaries = cache.get(place) ?? new Map<string, MeasuredBinary>();
-  const nonce = parts.ids
+  const cacheKey = `${member.host}:${String(member.port)}`;
+  const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
+  const nonce = deps.ids
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
-  const text = compileProbe({ nonce, knownBinaries: [...knownBinaries.keys()] });
-  const sentAt = parts.clock.nowMs();
-  const outcome = await parts.transport.exec(
+  const script = compileProbe({ nonce, knownBinaries: [...knownBinaries.keys()] });
+  const sentAt = deps.clock.nowMs();
+  const outcome = await deps.transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { text, timeoutMs, maxOutputBytes: OUTPUT_LIMIT, yields },
+    { text: script, timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields },
   );
-  const receivedAt = parts.clock.nowMs();
-  const seen = { member: member.name, host: member.host, port: member.port, at: receivedAt };
-  const unreached = (reach: Reach): MemberObservation => ({ ...seen, reach, facts: null });
-  const reach = reachOf(outcome);
-  if (reach !== null || outcome.kind !== 'exited') return unreached(reach ?? { kind: 'lost', text: outcome.kind });
+  const receivedAt = deps.clock.nowMs();
+  const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };
+  const withoutFacts = (reach: Reachability): MemberObservation => ({ ...observation, reach, facts: null });
+  const reach = classifyExecFailure(outcome);
+  if (reach !== null || outcome.kind !== 'exited') return withoutFacts(reach ?? { kind: 'lost', text: outcome.kind });
   const frame = parseFrame(outcome.stdout, nonce);
-  if (!frame.ok) return unreached({ kind: 'garbled', text: frame.error.text });
-  const { releases, patterns, installation } = parts;
-  const own = installation === undefined ? {} : { installation };
-  const parsed = parseMember(frame.value, { receivedAt, sentAt, knownBinaries, releases, patterns, ...own });
-  cache.set(place, parsed.measured);
-  return { ...seen, reach: { kind: 'answered' }, facts: parsed.facts };
+  if (!frame.ok) return withoutFacts({ kind: 'garbled', text: frame.error.text });
+  const { releases, patterns, installation } = deps;
+  const installationOption = installation === undefined ? {} : { installation };
+  const parsed = parseMember(frame.value, {
+    receivedAt,
+    sentAt,
+    knownBinaries,
+    releases,
+    patterns,
+    ...installationOption,
+  });
+  cache.set(cacheKey, parsed.measured);
+  return { ...observation, reach: { kind: 'answered' }, facts: parsed.facts };
 }
 
-export function createProber(parts: ProberParts): Prober {
+export function createProber(deps: ProberDeps): Prober {
   const cache: BinaryCache = new Map();
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
-      const startedAt = parts.clock.nowMs();
+      const startedAt = deps.clock.nowMs();
       const members = await Promise.all(
         cluster.members.map(async (member) => {
-          const seen = await probeMember(parts, cache, cluster, member, options);
-          parts.log.debug('member probed', { cluster: cluster.name, member: member.name, reach: seen.reach.kind });
-          options.onMember?.(seen);
-          return seen;
+          const observation = await probeMember(deps, cache, cluster, member, options);
+          deps.log.debug('member probed', {
+            cluster: cluster.name,
+            member: member.name,
+            reach: observation.reach.kind,
+          });
+          options.onMember?.(observation);
+          return observation;
         }),
       );
-      return { cluster: cluster.name, configured: cluster.members, startedAt, endedAt: parts.clock.nowMs(), members };
+      return { cluster: cluster.name, configured: cluster.members, startedAt, endedAt: deps.clock.nowMs(), members };
     },
   };
 }

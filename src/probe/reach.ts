@@ -1,23 +1,23 @@
 /**
- * What an exec's outcome says about reaching a member. Owns the mapping alone. A member that can't be reached is data: the words
- * that say why go into the observation, clipped, and stay hostile.
+ * Maps the outcome of an exec to a member's reachability. An unreachable member is a normal result, not an exception.
+ * The error text is truncated and stored in the observation, and remains untrusted.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { Reach } from '../domain/observation/observation.ts';
+import type { Reachability } from '../domain/observation/observation.ts';
 import { clipText, decodeText } from '../lxd/parse/bytes.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
-import { UNREAD } from '../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../messages/unread.ts';
 
-/** Null when the text ran to its end and its output is to be read. */
-export function reachOf(outcome: ExecOutcome): Reach | null {
+/** Returns why the exec failed, or null if the script completed and its output can be parsed. */
+export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
   switch (outcome.kind) {
     case 'exited':
-      return reachOfExit(outcome);
+      return classifyExit(outcome);
     case 'signalled':
-      return { kind: 'lost', text: UNREAD.signalled(clipText(outcome.signal)) };
+      return { kind: 'lost', text: PROBE_READ_ERRORS.killed(clipText(outcome.signal)) };
     case 'timed-out':
-      return { kind: 'timed-out', text: UNREAD.timedOut() };
+      return { kind: 'timed-out', text: PROBE_READ_ERRORS.timedOut() };
     case 'lost':
       return { kind: 'lost', text: clipText(outcome.reason) };
     case 'host-key-refused':
@@ -31,22 +31,23 @@ export function reachOf(outcome: ExecOutcome): Reach | null {
   }
 }
 
-function reachOfExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reach | null {
+function classifyExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reachability | null {
   const stderr = decodeText(outcome.stderr.subarray(0, 16_384));
-  if (outcome.code !== 0 && (isSudoRefusal(stderr) || isLastWordOfSudo(outcome, stderr))) {
+  if (outcome.code !== 0 && (isSudoRefusal(stderr) || endsWithSudoError(outcome, stderr))) {
     return { kind: 'sudo-refused', text: clipText(stderr) };
   }
-  if (outcome.truncated) return { kind: 'garbled', text: UNREAD.tooLong() };
-  // A probe always has an answer; without one the text never ran, and what was said instead is the reason.
+  if (outcome.truncated) return { kind: 'garbled', text: PROBE_READ_ERRORS.tooLong() };
+  // A probe always prints output. If there is none, the script never ran, and stderr holds the reason.
   if (outcome.code === 0 && (outcome.stdout.length > 0 || stderr === '')) return null;
-  const said = clipText(stderr) || clipText(decodeText(outcome.stdout.subarray(0, 2000)));
-  return { kind: 'garbled', text: `exit code ${String(outcome.code)}${said === '' ? '' : `: ${said}`}` };
+  const output = clipText(stderr) || clipText(decodeText(outcome.stdout.subarray(0, 2000)));
+  return { kind: 'garbled', text: `exit code ${String(outcome.code)}${output === '' ? '' : `: ${output}`}` };
 }
 
 /**
- * Sudo is asked to speak English, but something in its place may not pass that on. A probe that ran has an answer: where there is none
- * and sudo spoke last, it ran nothing, in whatever language it says so. That it can't resolve its host is a mere warning.
+ * Detects a sudo refusal in any language. Lockstep asks sudo for English messages, but a wrapper may not pass that
+ * setting on. If there is no probe output and the last line on stderr comes from sudo, then sudo ran nothing. "unable
+ * to resolve host" is excluded because it is only a warning.
  */
-function isLastWordOfSudo({ code, stdout }: Extract<ExecOutcome, { kind: 'exited' }>, stderr: string): boolean {
+function endsWithSudoError({ code, stdout }: Extract<ExecOutcome, { kind: 'exited' }>, stderr: string): boolean {
   return code === 1 && stdout.length === 0 && /(?:^|\n)sudo(?:-rs)?: (?!unable to resolve host)[^\n]+\s*$/.test(stderr);
 }

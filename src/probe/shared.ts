@@ -1,7 +1,7 @@
 /**
- * Looks that people and the watch ask for. Owns that of one cluster only one is under way at a time, and answers all who ask meanwhile;
- * and that while a run works on the cluster its members are left to it: who asks shortly after a look is answered by that one, which
- * says when it was. The engine's own looks don't come through here: they wait for nobody.
+ * Shares probes between users and monitoring. At most one probe per cluster is in progress, and its result goes to all
+ * concurrent callers. While a run is active, a recent result is reused with its original timestamps, so that probes do
+ * not compete with the run for the members. The engine's own probes bypass this module and never wait for it.
  */
 import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
@@ -9,68 +9,78 @@ import type { ClusterObservation, MemberObservation } from '../domain/observatio
 import type { Clock } from '../ports/system.ts';
 import { PROBE_TIMEOUT_MS, type ProbeOptions, type Prober } from './probe.ts';
 
-export interface SharedProberParts {
+export interface SharedProberDeps {
   readonly prober: Prober;
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Since when a run works on that cluster, ms; null when none does. */
-  readonly atWorkSince: (cluster: ClusterName) => Promise<number | null>;
+  /** Returns the start time (epoch ms) of the run that is executing on the cluster, or null if there is none. */
+  readonly loadRunStartTime: (cluster: ClusterName) => Promise<number | null>;
 }
 
-interface Look {
-  /** Per member. Whoever is ready to wait longer is not answered by a look that gives up sooner. */
+interface ActiveProbe {
+  /** The timeout per member. A caller with a longer timeout does not share a probe that has a shorter one. */
   readonly timeoutMs: number;
   readonly answered: MemberObservation[];
   readonly listeners: Set<(member: MemberObservation) => void>;
   readonly result: Promise<ClusterObservation>;
 }
 
-/** How long members are left to a run after a look, ms. A look keeps each of them busy for a second or two. */
-const REST_MS = 15_000;
+/** How long a probe result is reused during a run. A probe occupies each member for a second or two. */
+const REUSE_DURING_RUN_MS = 15_000;
 
-export function createSharedProber({ prober, clock, atWorkSince }: SharedProberParts): Prober {
-  const underWay = new Map<ClusterName, Look>();
-  const last = new Map<ClusterName, { readonly seen: ClusterObservation; readonly timeoutMs: number }>();
+export function createSharedProber({ prober, clock, loadRunStartTime }: SharedProberDeps): Prober {
+  const inProgress = new Map<ClusterName, ActiveProbe>();
+  const lastResults = new Map<ClusterName, { readonly seen: ClusterObservation; readonly timeoutMs: number }>();
 
-  async function recent(cluster: ClusterConfig, timeoutMs: number): Promise<ClusterObservation | null> {
-    const known = last.get(cluster.name);
-    if (known === undefined || known.timeoutMs < timeoutMs || clock.nowMs() - known.seen.endedAt > REST_MS) return null;
-    const since = await atWorkSince(cluster.name);
-    return since !== null && known.seen.startedAt >= since ? known.seen : null;
+  async function findReusableResult(cluster: ClusterConfig, timeoutMs: number): Promise<ClusterObservation | null> {
+    const cached = lastResults.get(cluster.name);
+    if (
+      cached === undefined ||
+      cached.timeoutMs < timeoutMs ||
+      clock.nowMs() - cached.seen.endedAt > REUSE_DURING_RUN_MS
+    )
+      return null;
+    const since = await loadRunStartTime(cluster.name);
+    return since !== null && cached.seen.startedAt >= since ? cached.seen : null;
   }
 
-  function begin(cluster: ClusterConfig, timeoutMs: number): Look {
+  function startProbe(cluster: ClusterConfig, timeoutMs: number): ActiveProbe {
     const answered: MemberObservation[] = [];
-    const listeners: Look['listeners'] = new Set();
+    const listeners: ActiveProbe['listeners'] = new Set();
     const onMember = (member: MemberObservation): void => {
       answered.push(member);
-      for (const tell of listeners) tell(member);
+      for (const notify of listeners) notify(member);
     };
-    const ask = async (): Promise<ClusterObservation> => {
-      const rested = await recent(cluster, timeoutMs);
-      if (rested !== null) return rested;
-      const seen = await prober.probe(cluster, { onMember, timeoutMs, yields: true });
-      last.set(cluster.name, { seen, timeoutMs });
-      return seen;
+    const runProbe = async (): Promise<ClusterObservation> => {
+      const reused = await findReusableResult(cluster, timeoutMs);
+      if (reused !== null) return reused;
+      const observation = await prober.probe(cluster, { onMember, timeoutMs, yields: true });
+      lastResults.set(cluster.name, { seen: observation, timeoutMs });
+      return observation;
     };
-    const look = { timeoutMs, answered, listeners, result: ask().finally(() => underWay.delete(cluster.name)) };
-    underWay.set(cluster.name, look);
-    return look;
+    const active = {
+      timeoutMs,
+      answered,
+      listeners,
+      result: runProbe().finally(() => inProgress.delete(cluster.name)),
+    };
+    inProgress.set(cluster.name, active);
+    return active;
   }
 
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
       const { timeoutMs = PROBE_TIMEOUT_MS, onMember } = options;
-      let look = underWay.get(cluster.name);
-      while (look !== undefined && look.timeoutMs < timeoutMs) {
-        await look.result;
-        look = underWay.get(cluster.name);
+      let active = inProgress.get(cluster.name);
+      while (active !== undefined && active.timeoutMs < timeoutMs) {
+        await active.result;
+        active = inProgress.get(cluster.name);
       }
-      look ??= begin(cluster, timeoutMs);
+      active ??= startProbe(cluster, timeoutMs);
       if (onMember !== undefined) {
-        for (const member of look.answered) onMember(member);
-        look.listeners.add(onMember);
+        for (const member of active.answered) onMember(member);
+        active.listeners.add(onMember);
       }
-      return look.result;
+      return active.result;
     },
   };
 }

@@ -1,63 +1,66 @@
 /**
- * Lays a revision of the snap ready on members, and takes it away. Owns the way there: connections of its own, since a download takes
- * minutes and looks and runs must not wait for it; and that a download whose connection broke is gone on with.
+ * Stages a snap revision on members and removes it again. The stager uses its own connections, because a download takes
+ * minutes and must not delay probes or runs. A download is resumed if its connection breaks.
  */
 import type { MemberName } from '../domain/common/ids.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
-import type { Session, Staging } from '../domain/observation/staging.ts';
-import { SESSIONS, sessionsText } from '../lxd/sessions.ts';
+import type { ClientSession, StagingStatus } from '../domain/observation/staging.ts';
+import { SESSIONS_KIND, buildSessionsScript } from '../lxd/sessions.ts';
 import {
-  cancelStagingText,
-  STAGE,
-  STAGING_PROGRESS,
-  STAGING_S,
-  stageText,
-  stagingProgressText,
-  UNSTAGE,
-  unstageText,
+  buildCancelStagingScript,
+  STAGE_KIND,
+  STAGING_PROGRESS_KIND,
+  STAGING_TIMEOUT_S,
+  buildStageScript,
+  buildStagingProgressScript,
+  UNSTAGE_KIND,
+  buildUnstageScript,
 } from '../lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
 import type { Timers } from '../ports/system.ts';
-import type { ExecOutcome, Target, Transport } from '../ports/transport.ts';
-import { reachOf } from './reach.ts';
+import type { ExecOutcome, SshTarget, Transport } from '../ports/transport.ts';
+import { classifyExecFailure } from './reach.ts';
 
-export interface StagerParts {
-  /** A new transport each time; the stager closes it. */
+export interface StagerDeps {
+  /** Creates a new transport on each call. The stager closes it. */
   readonly connect: () => Transport;
   readonly timers: Timers;
 }
 
 interface StageRequest {
   readonly cluster: ClusterConfig;
-  /** Revisions differ by architecture. */
+  /** The revision for each member. Revisions differ by architecture. */
   readonly revisions: ReadonlyMap<MemberName, string>;
-  readonly onProgress: (progress: ReadonlyMap<MemberName, Staging>) => void;
-  /** Ends the downloads on the members. */
+  readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
+  /** Aborting this signal cancels the downloads on the members. */
   readonly aborted?: AbortSignal;
 }
 
 export interface Stager {
-  /** On all of them side by side. Resolves, never rejects, for what a member, snapd or the store can do. */
-  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, Staging>>;
-  /** Of those that answer. */
-  sessions(cluster: ClusterConfig): Promise<readonly Session[]>;
-  /** Members on which something may be left. */
+  /** Stages the snap on all members in parallel. Never rejects for member, snapd or snap store errors. */
+  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
+  /** Lists the open LXD client sessions on the members that respond. */
+  sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
+  /** Removes the staged snap. Returns the members on which files may remain. */
   unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
-  /** What is under way ends soon, as not answered. */
+  /** Closes all connections. Operations in progress end shortly with `no-answer`. */
   close(): Promise<void>;
 }
 
-const SHORT_MS = 30_000;
-const LOOK_MS = 2_000;
-/** Sendings of the text to one member: after a lost connection, and while an earlier sending still works there. */
-const TRIES = 20;
-const PAUSE_MS = 5_000;
+const COMMAND_TIMEOUT_MS = 30_000;
+const PROGRESS_POLL_MS = 2_000;
+/**
+ * The maximum number of times that the staging script is sent to a member. It is resent after a lost connection, and
+ * while an earlier invocation is still running.
+ */
+const MAX_ATTEMPTS = 20;
+const RETRY_DELAY_MS = 5_000;
 
-export function createStager({ connect, timers }: StagerParts): Stager {
+export function createStager({ connect, timers }: StagerDeps): Stager {
   const open = new Set<Transport>();
   const closing = new AbortController();
 
-  async function over<T>(work: (transport: Transport) => Promise<T>): Promise<T> {
+  async function withTransport<T>(work: (transport: Transport) => Promise<T>): Promise<T> {
     const transport = connect();
     open.add(transport);
     try {
@@ -68,55 +71,57 @@ export function createStager({ connect, timers }: StagerParts): Stager {
     }
   }
 
-  async function stageOn(
+  async function stageOnMember(
     transport: Transport,
-    target: Target,
+    target: SshTarget,
     revision: string,
-    ending: AbortSignal,
-  ): Promise<Staging> {
-    const text = stageText({ revision });
-    const timeoutMs = STAGING_S * 1000 + target.ssh.timeoutMs + SHORT_MS;
-    for (let tries = 1; ; tries += 1) {
-      const outcome = await transport.exec(target, { text, timeoutMs });
-      const said = outcome.kind === 'exited' ? parseStepResult(STAGE, outcome.stdout, outcome.code) : null;
-      const isPassing = said?.kind === 'said' ? said.status === 'waiting' : outcome.kind === 'lost';
-      if (!isPassing || tries >= TRIES || (await timers.sleep(PAUSE_MS, ending)) === 'aborted') {
-        return stagingOf(outcome, said);
+    signal: AbortSignal,
+  ): Promise<StagingStatus> {
+    const script = buildStageScript({ revision });
+    const timeoutMs = STAGING_TIMEOUT_S * 1000 + target.ssh.timeoutMs + COMMAND_TIMEOUT_MS;
+    for (let attempt = 1; ; attempt += 1) {
+      const outcome = await transport.exec(target, { text: script, timeoutMs });
+      const result = outcome.kind === 'exited' ? parseStepResult(STAGE_KIND, outcome.stdout, outcome.code) : null;
+      const shouldRetry = result?.kind === 'said' ? result.status === 'waiting' : outcome.kind === 'lost';
+      if (!shouldRetry || attempt >= MAX_ATTEMPTS || (await timers.sleep(RETRY_DELAY_MS, signal)) === 'aborted') {
+        return toStagingStatus(outcome, result);
       }
     }
   }
 
-  async function follow(
+  async function pollProgress(
     { cluster, onProgress, aborted }: StageRequest,
-    state: Map<MemberName, Staging>,
-    isOver: AbortSignal,
+    state: Map<MemberName, StagingStatus>,
+    finished: AbortSignal,
   ): Promise<void> {
-    await over(async (transport) => {
-      while ((await timers.sleep(LOOK_MS, isOver)) === 'elapsed') {
-        const underWay = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
+    await withTransport(async (transport) => {
+      while ((await timers.sleep(PROGRESS_POLL_MS, finished)) === 'elapsed') {
+        const downloading = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
         if (aborted?.aborted === true) {
-          const cancel = { text: cancelStagingText(), timeoutMs: SHORT_MS };
-          await Promise.all(underWay.map((member) => transport.exec(sshTargetOf(cluster, member), cancel)));
+          const cancel = { text: buildCancelStagingScript(), timeoutMs: COMMAND_TIMEOUT_MS };
+          await Promise.all(downloading.map((member) => transport.exec(toSshTarget(cluster, member), cancel)));
           continue;
         }
-        const answers = await Promise.all(underWay.map((member) => look(transport, sshTargetOf(cluster, member))));
-        for (const [index, { name }] of underWay.entries()) {
-          const seen = answers[index] ?? null;
-          if (seen !== null && state.get(name)?.kind === 'under-way') state.set(name, seen);
+        const results = await Promise.all(
+          downloading.map((member) => fetchProgress(transport, toSshTarget(cluster, member))),
+        );
+        for (const [index, { name }] of downloading.entries()) {
+          const progress = results[index] ?? null;
+          if (progress !== null && state.get(name)?.kind === 'under-way') state.set(name, progress);
         }
-        if (!isOver.aborted) onProgress(state);
+        if (!finished.aborted) onProgress(state);
       }
     });
   }
 
-  function askAll(cluster: ClusterConfig, kind: string, text: string): Promise<readonly Answered[]> {
-    const request = { text, timeoutMs: SHORT_MS + cluster.ssh.timeoutMs };
-    return over((transport) =>
+  function runOnAllMembers(cluster: ClusterConfig, kind: string, script: string): Promise<readonly MemberResult[]> {
+    const request = { text: script, timeoutMs: COMMAND_TIMEOUT_MS + cluster.ssh.timeoutMs };
+    return withTransport((transport) =>
       Promise.all(
-        cluster.members.map(async (member): Promise<Answered> => {
-          const outcome = await transport.exec(sshTargetOf(cluster, member), request);
-          const said = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
-          return { member: member.name, said };
+        cluster.members.map(async (member): Promise<MemberResult> => {
+          const outcome = await transport.exec(toSshTarget(cluster, member), request);
+          const result = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
+          return { member: member.name, result };
         }),
       ),
     );
@@ -125,36 +130,36 @@ export function createStager({ connect, timers }: StagerParts): Stager {
   return {
     async stage(request) {
       const { cluster, revisions, onProgress } = request;
-      const state = new Map<MemberName, Staging>();
+      const state = new Map<MemberName, StagingStatus>();
       for (const name of revisions.keys()) state.set(name, { kind: 'under-way', bytes: 0, of: 0 });
-      const isOver = new AbortController();
-      const ending = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
-      const following = follow(request, state, isOver.signal);
-      await over(async (transport) => {
+      const finished = new AbortController();
+      const signal = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
+      const polling = pollProgress(request, state, finished.signal);
+      await withTransport(async (transport) => {
         const all = cluster.members.map(async (member) => {
           const revision = revisions.get(member.name);
           if (revision === undefined) return;
-          state.set(member.name, await stageOn(transport, sshTargetOf(cluster, member), revision, ending));
+          state.set(member.name, await stageOnMember(transport, toSshTarget(cluster, member), revision, signal));
           onProgress(state);
         });
         await Promise.all(all);
       });
-      isOver.abort();
-      await following;
+      finished.abort();
+      await polling;
       return state;
     },
     async sessions(cluster) {
-      const answers = await askAll(cluster, SESSIONS, sessionsText());
-      return answers.flatMap(({ member, said }) => {
-        if (said?.kind !== 'said' || said.status !== 'done') return [];
-        return [{ member, user: said.values['user'] ?? 'unknown', command: said.values['command'] ?? 'unknown' }];
+      const results = await runOnAllMembers(cluster, SESSIONS_KIND, buildSessionsScript());
+      return results.flatMap(({ member, result }) => {
+        if (result?.kind !== 'said' || result.status !== 'done') return [];
+        return [{ member, user: result.values['user'] ?? 'unknown', command: result.values['command'] ?? 'unknown' }];
       });
     },
     async unstage(cluster) {
-      const answers = await askAll(cluster, UNSTAGE, unstageText());
-      return answers.flatMap(({ member, said }) => {
-        const isGone = said?.kind === 'said' && (said.status === 'done' || said.status === 'already');
-        return isGone ? [] : [member];
+      const results = await runOnAllMembers(cluster, UNSTAGE_KIND, buildUnstageScript());
+      return results.flatMap(({ member, result }) => {
+        const isRemoved = result?.kind === 'said' && (result.status === 'done' || result.status === 'already');
+        return isRemoved ? [] : [member];
       });
     },
     async close() {
@@ -164,33 +169,33 @@ export function createStager({ connect, timers }: StagerParts): Stager {
   };
 }
 
-interface Answered {
+interface MemberResult {
   readonly member: MemberName;
-  readonly said: StepResult | null;
+  readonly result: StepResult | null;
 }
 
-function sshTargetOf(cluster: ClusterConfig, member: Member): Target {
+function toSshTarget(cluster: ClusterConfig, member: Member): SshTarget {
   return { cluster: cluster.name, member, ssh: cluster.ssh };
 }
 
-/** Null where the member did not say. */
-async function look(transport: Transport, target: Target): Promise<Staging | null> {
-  const outcome = await transport.exec(target, { text: stagingProgressText(), timeoutMs: SHORT_MS });
+/** Returns the download progress on a member, or null if the member did not report it. */
+async function fetchProgress(transport: Transport, target: SshTarget): Promise<StagingStatus | null> {
+  const outcome = await transport.exec(target, { text: buildStagingProgressScript(), timeoutMs: COMMAND_TIMEOUT_MS });
   if (outcome.kind !== 'exited') return null;
-  const said = parseStepResult(STAGING_PROGRESS, outcome.stdout, outcome.code);
-  if (said.kind !== 'said' || said.status !== 'done') return null;
-  return { kind: 'under-way', bytes: Number(said.values['bytes'] ?? 0), of: Number(said.values['of'] ?? 0) };
+  const result = parseStepResult(STAGING_PROGRESS_KIND, outcome.stdout, outcome.code);
+  if (result.kind !== 'said' || result.status !== 'done') return null;
+  return { kind: 'under-way', bytes: Number(result.values['bytes'] ?? 0), of: Number(result.values['of'] ?? 0) };
 }
 
-function stagingOf(outcome: ExecOutcome, said: StepResult | null): Staging {
-  if (said?.kind === 'said') {
-    const { status, values } = said;
+function toStagingStatus(outcome: ExecOutcome, result: StepResult | null): StagingStatus {
+  if (result?.kind === 'said') {
+    const { status, values } = result;
     if (status === 'done' || status === 'already') {
       return { kind: 'ready', version: values['version'] ?? '', sha256: values['sha256'] ?? '' };
     }
     return { kind: 'refused', reason: values['reason'] ?? status, values };
   }
-  if (said?.kind === 'unknown' && said.isCutOff) return { kind: 'refused', reason: 'too-slow', values: {} };
-  const reach = reachOf(outcome);
+  if (result?.kind === 'unknown' && result.isCutOff) return { kind: 'refused', reason: 'too-slow', values: {} };
+  const reach = classifyExecFailure(outcome);
   return { kind: 'no-answer', text: reach !== null && 'text' in reach ? reach.text : outcome.kind };
 }

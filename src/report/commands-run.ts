@@ -1,12 +1,12 @@
 /** What a run sent to its members, each text once. */
 import type { Run } from '../domain/run/run.ts';
 
-export function commandsRun({ steps, compiled }: Run): readonly CommandRun[] {
-  const texts = new Map(compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
+export function listExecutedScripts({ steps, compiled }: Run): readonly ExecutedScript[] {
+  const scripts = new Map(compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
   const groups = new Map<string, { id: string; text: string; steps: Run['steps'][number][] }>();
   for (const step of steps) {
     if (step.state === 'pending') continue;
-    const text = texts.get(`${step.id}@${step.member}`) ?? '';
+    const text = scripts.get(`${step.id}@${step.member}`) ?? '';
     const key = `${step.id}\n${text}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { id: step.id, text, steps: [step] });
@@ -16,7 +16,7 @@ export function commandsRun({ steps, compiled }: Run): readonly CommandRun[] {
 }
 
 /** One text, and each member that it was sent to. */
-export interface CommandRun {
+export interface ExecutedScript {
   readonly id: string;
   readonly text: string;
   readonly steps: Run['steps'];

@@ -3,9 +3,9 @@
  * begins with an apostrophe, and so does one that began with an apostrophe; `uncell` takes it away again.
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { visibleLine, visibleLines } from '../domain/common/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../domain/common/visible.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { entryText } from '../messages/report/phrases.ts';
+import { formatReportEntryText } from '../messages/report/phrases.ts';
 import { isoTime } from '../messages/cards/values.ts';
 
 export const CSV_COLUMNS = [
@@ -34,14 +34,14 @@ export const CSV_COLUMNS = [
 ] as const;
 
 /** Without it, Excel on Windows shows `BÃ¼ro`. Programs that split by column need none, so there is one only where it matters. */
-const MARK = '\ufeff';
+const BOM = '\ufeff';
 
-export function reportCsv({ entries }: ReportSubject): string {
-  const text = [CSV_COLUMNS, ...entries.map(rowOf)].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
-  return /^\p{ASCII}*$/u.test(text) ? text : `${MARK}${text}`;
+export function renderCsvReport({ entries }: ReportSubject): string {
+  const text = [CSV_COLUMNS, ...entries.map(toRow)].map((row) => `${row.map(escapeCell).join(',')}\r\n`).join('');
+  return /^\p{ASCII}*$/u.test(text) ? text : `${BOM}${text}`;
 }
 
-function rowOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
+function toRow({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
   return [
     String(entry.sequence),
     isoTime(entry.happenedAt),
@@ -56,11 +56,11 @@ function rowOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] 
     entry.state ?? '',
     entry.finding ?? '',
     (entry.members ?? []).join(' '),
-    visibleLine(entry.actor),
-    entryText(entry),
-    visibleLines(entry.evidence ?? '').join('\n'),
-    visibleLine(entry.author ?? ''),
-    visibleLine(entry.link ?? ''),
+    toVisibleLine(entry.actor),
+    formatReportEntryText(entry),
+    toVisibleLines(entry.evidence ?? '').join('\n'),
+    toVisibleLine(entry.author ?? ''),
+    toVisibleLine(entry.link ?? ''),
     entry.corrects === undefined ? '' : String(entry.corrects),
     correctedBy.join(' '),
     (entry.includes ?? []).join(' '),
@@ -69,17 +69,17 @@ function rowOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] 
 }
 
 /** Also what stands behind blanks, in full width, or behind a `;`, where many spreadsheets split. */
-const SIGNS = '=+\\-@|%＝＋－＠';
-const FORMULA = new RegExp(`^[\\s']*[${SIGNS}]|^'|;[\\s']*[${SIGNS}]`, 'u');
-const SPLIT = new RegExp(`;(?=[\\s']*[${SIGNS}])`, 'gu');
-const SPLIT_SAFE = new RegExp(`;'(?=[\\s']*[${SIGNS}])`, 'gu');
+const FORMULA_CHARS = '=+\\-@|%＝＋－＠';
+const FORMULA = new RegExp(`^[\\s']*[${FORMULA_CHARS}]|^'|;[\\s']*[${FORMULA_CHARS}]`, 'u');
+const SPLIT = new RegExp(`;(?=[\\s']*[${FORMULA_CHARS}])`, 'gu');
+const SPLIT_SAFE = new RegExp(`;'(?=[\\s']*[${FORMULA_CHARS}])`, 'gu');
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   const safe = FORMULA.test(text) ? `'${text.replace(SPLIT, ";'")}` : text;
   return /[",\r\n;]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 /** A cell's text as it was, from what a CSV reader gives. */
-export function uncell(text: string): string {
+export function unescapeCell(text: string): string {
   return text.startsWith("'") ? text.slice(1).replace(SPLIT_SAFE, ';') : text;
 }

@@ -1,5 +1,5 @@
 /** Text of others inside SVG and HTML, in element content and in quoted attributes. Pure. */
-import { visibleLine, visibleLines } from '../domain/common/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../domain/common/visible.ts';
 
 const ENTITY: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -11,15 +11,15 @@ const ENTITY: Readonly<Record<string, string>> = {
 
 /** One line. */
 export function escapeXml(text: string): string {
-  return entities(visibleLine(text));
+  return encodeEntities(toVisibleLine(text));
 }
 
 /** Several lines, for `pre`. */
 export function escapeXmlLines(text: string): string {
-  return entities(visibleLines(text).join('\n'));
+  return encodeEntities(toVisibleLines(text).join('\n'));
 }
 
 /** XML has no form at all for the two last code points of the plane. */
-function entities(text: string): string {
+function encodeEntities(text: string): string {
   return text.replace(/[\ufffe\uffff]/g, '\ufffd').replace(/[&<>"']/g, (char) => ENTITY[char] ?? '');
 }

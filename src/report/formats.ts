@@ -1,18 +1,18 @@
 /** The formats by name: what each is called, how its file ends, and what makes its text. PNG is made elsewhere, from the SVG. Pure. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { reportCsv } from './csv.ts';
-import { reportHtml } from './html.ts';
-import { reportJson } from './json.ts';
-import { reportMarkdown } from './markdown.ts';
+import { renderCsvReport } from './csv.ts';
+import { renderHtmlReport } from './html.ts';
+import { renderJsonReport } from './json.ts';
+import { renderMarkdownReport } from './markdown.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { reportSvg } from './svg/picture.ts';
+import { renderSvgReport } from './svg/picture.ts';
 
 export const TEXT_FORMATS = ['md', 'json', 'csv', 'html', 'svg'] as const;
 export type TextFormat = (typeof TEXT_FORMATS)[number];
 export const REPORT_FORMATS = [...TEXT_FORMATS, 'png'] as const;
 export type ReportFormat = (typeof REPORT_FORMATS)[number];
 
-export const FORMAT_WORDS: Readonly<Record<ReportFormat, { readonly name: string; readonly mime: string }>> = {
+export const REPORT_FORMAT_INFO: Readonly<Record<ReportFormat, { readonly name: string; readonly mime: string }>> = {
   md: { name: 'Markdown', mime: 'text/markdown' },
   json: { name: 'JSON', mime: 'application/json' },
   csv: { name: 'CSV', mime: 'text/csv' },
@@ -24,22 +24,25 @@ export const FORMAT_WORDS: Readonly<Record<ReportFormat, { readonly name: string
 export function renderReport(subject: ReportSubject, format: TextFormat): string {
   switch (format) {
     case 'md':
-      return reportMarkdown(subject);
+      return renderMarkdownReport(subject);
     case 'json':
-      return reportJson(subject);
+      return renderJsonReport(subject);
     case 'csv':
-      return reportCsv(subject);
+      return renderCsvReport(subject);
     case 'html':
-      return reportHtml(subject);
+      return renderHtmlReport(subject);
     case 'svg':
-      return reportSvg(subject);
+      return renderSvgReport(subject);
     default:
       return assertNever(format);
   }
 }
 
 /** `timeline-i4k2x9a-20261123-044000.md`: characters that every platform takes, and no two moments the same. */
-export function fileNameOf({ name, madeAt }: Pick<ReportSubject, 'name' | 'madeAt'>, format: ReportFormat): string {
+export function buildReportFileName(
+  { name, madeAt }: Pick<ReportSubject, 'name' | 'madeAt'>,
+  format: ReportFormat,
+): string {
   const stamp = new Date(madeAt)
     .toISOString()
     .slice(0, 19)

@@ -84,7 +84,7 @@ export const PAGE_SCRIPT = `
 })();
 `;
 
-export function contentPolicy(): string {
+export function buildContentSecurityPolicy(): string {
   const digest = Buffer.from(sha256(PAGE_SCRIPT), 'hex').toString('base64');
   return `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${digest}'; base-uri 'none'; form-action 'none'`;
 }

@@ -4,33 +4,39 @@
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../messages/runs/run.ts';
+import { formatRunExplanation } from '../messages/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../messages/report/sections.ts';
-import { PAGE_SCRIPT, PAGE_STYLE, contentPolicy } from './html-page.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { reportSvg } from './svg/picture.ts';
-import { commandsRun } from './commands-run.ts';
 import {
-  groupOf,
+  buildReportDetection,
+  buildReportResolution,
+  buildReportImpact,
+  listOpenItems,
+  buildReportSummary,
+} from '../messages/report/sections.ts';
+import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
+import type { ReportSubject } from '../domain/timeline/subject.ts';
+import { renderSvgReport } from './svg/picture.ts';
+import { listExecutedScripts } from './commands-run.ts';
+import {
+  getKindGroup,
   isOneDay,
   KIND_GROUPS,
-  marksOf,
-  runSummaryWords,
-  stepOutcomeWords,
-  reportTitle,
+  listEntryAnnotations,
+  formatReportRunSummary,
+  formatStepResult,
+  formatReportTitle,
 } from '../messages/report/phrases.ts';
 import { isoTime, shortTime } from '../messages/cards/values.ts';
-import { REPORT_PAGE, chainHeadWords } from '../messages/report/page.ts';
+import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 
-export function reportHtml(subject: ReportSubject): string {
-  const title = escape(reportTitle(subject));
+export function renderHtmlReport(subject: ReportSubject): string {
+  const title = escape(formatReportTitle(subject));
   return [
     '<!doctype html>',
     '<html lang="en">',
     '<head>',
     '<meta charset="utf-8">',
-    `<meta http-equiv="Content-Security-Policy" content="${contentPolicy()}">`,
+    `<meta http-equiv="Content-Security-Policy" content="${buildContentSecurityPolicy()}">`,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     '<meta name="color-scheme" content="light dark">',
     '<meta name="referrer" content="no-referrer">',
@@ -40,18 +46,18 @@ export function reportHtml(subject: ReportSubject): string {
     '<body>',
     `<a class="skip" href="#timeline">${REPORT_PAGE.skip()}</a>`,
     `<header><h1>${title}</h1>`,
-    `<p>${REPORT_PAGE.made(time(subject.madeAt), escape(subject.generator))}</p></header>`,
+    `<p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p></header>`,
     '<main>',
-    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.picture()}">${reportSvg(subject, 'auto', 'embedded').trim()}</figure>`,
-    ...section('summary', 'Summary', [pairs(subject)]),
-    ...section('impact', 'Impact', impact(subject)),
-    ...section('detection', 'Detection', list(detectionOf(subject))),
-    ...section('timeline', 'Timeline', timeline(subject)),
-    ...section('commands', 'Commands run', commands(subject.runs)),
-    ...section('helped', 'What helped', list(helpedBy(subject), REPORT_PAGE.nothingHelped())),
-    ...section('left', REPORT_PAGE.leftToDo(), list(leftToDo(subject), REPORT_PAGE.nothingLeft())),
+    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${renderSvgReport(subject, 'auto', 'embedded').trim()}</figure>`,
+    ...renderSection('summary', 'Summary', [renderSummary(subject)]),
+    ...renderSection('impact', 'Impact', renderImpact(subject)),
+    ...renderSection('detection', 'Detection', renderList(buildReportDetection(subject))),
+    ...renderSection('timeline', 'Timeline', renderTimeline(subject)),
+    ...renderSection('commands', 'Commands run', renderCommands(subject.runs)),
+    ...renderSection('helped', 'What helped', renderList(buildReportResolution(subject), REPORT_PAGE.noResolution())),
+    ...renderSection('left', REPORT_PAGE.openItems(), renderList(listOpenItems(subject), REPORT_PAGE.noOpenItems())),
     '</main>',
-    `<footer><p>${chainHeadWords(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
+    `<footer><p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
@@ -59,38 +65,38 @@ export function reportHtml(subject: ReportSubject): string {
   ].join('\n');
 }
 
-function section(id: string, title: string, lines: readonly string[]): readonly string[] {
+function renderSection(id: string, title: string, lines: readonly string[]): readonly string[] {
   return [`<section aria-labelledby="h-${id}"><h2 id="h-${id}">${title}</h2>`, ...lines, '</section>'];
 }
 
-function list(lines: readonly string[], none = 'Nothing.'): readonly string[] {
+function renderList(lines: readonly string[], none = 'Nothing.'): readonly string[] {
   if (lines.length === 0) return [`<p>${none}</p>`];
   return ['<ul>', ...lines.map((line) => `<li>${escape(line)}</li>`), '</ul>'];
 }
 
-function pairs(subject: ReportSubject): string {
-  const items = summaryOf(subject).map(
+function renderSummary(subject: ReportSubject): string {
+  const items = buildReportSummary(subject).map(
     ([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`,
   );
   return `<dl>${items.join('')}</dl>`;
 }
 
-function impact(subject: ReportSubject): readonly string[] {
-  const { sentences, members } = impactOf(subject);
-  if (members.length === 0) return list(sentences);
+function renderImpact(subject: ReportSubject): readonly string[] {
+  const { sentences, members } = buildReportImpact(subject);
+  if (members.length === 0) return renderList(sentences);
   const rows = members.map(
     ({ member, out, states }) =>
       `<tr><th scope="row">${escape(member)}</th><td class="n">${escape(out)}</td><td>${escape(states)}</td></tr>`,
   );
   return [
-    ...list(sentences),
-    `<table><thead><tr>${REPORT_PAGE.impactColumns().map(columnHead).join('')}</tr></thead>`,
+    ...renderList(sentences),
+    `<table><thead><tr>${REPORT_PAGE.impactColumns().map(renderColumnHeader).join('')}</tr></thead>`,
     `<tbody>${rows.join('\n')}</tbody></table>`,
   ];
 }
 
-function timeline({ entries, members, range }: ReportSubject): readonly string[] {
-  const kinds = new Set(entries.map(({ entry }) => groupOf(entry.kind)));
+function renderTimeline({ entries, members, range }: ReportSubject): readonly string[] {
+  const kinds = new Set(entries.map(({ entry }) => getKindGroup(entry.kind)));
   const shown = KIND_GROUPS.filter((kind) => kinds.has(kind));
   return [
     '<form id="filter" hidden><fieldset><legend>Show</legend>',
@@ -103,23 +109,23 @@ function timeline({ entries, members, range }: ReportSubject): readonly string[]
     `<p id="count" role="status">${entries.length} ${entries.length === 1 ? 'entry' : 'entries'}.</p>`,
     '<div class="wide" tabindex="0" role="region" aria-label="Entries">',
     `<table id="timeline"${isOneDay(range) ? ' class="one-day"' : ''}><thead><tr>`,
-    ...['#', 'When', 'Kind', 'Who', 'Member', 'What'].map(columnHead),
+    ...['#', 'When', 'Kind', 'Who', 'Member', 'What'].map(renderColumnHeader),
     '</tr></thead><tbody>',
-    ...entries.map(row),
+    ...entries.map(renderRow),
     '</tbody></table></div>',
   ];
 }
 
-function columnHead(name: string): string {
+function renderColumnHeader(name: string): string {
   return `<th scope="col">${name}</th>`;
 }
 
-function row(ordered: OrderedEntry): string {
+function renderRow(ordered: OrderedEntry): string {
   const { entry } = ordered;
-  const group = groupOf(entry.kind);
+  const group = getKindGroup(entry.kind);
   const { author, link } = entry;
-  const marks = [
-    ...marksOf(ordered),
+  const annotations = [
+    ...listEntryAnnotations(ordered),
     ...(author === undefined ? [] : [`written by ${author}`]),
     ...(link === undefined ? [] : [link]),
   ].map((mark) => `<small>${escape(mark)}</small>`);
@@ -128,29 +134,29 @@ function row(ordered: OrderedEntry): string {
   return [
     `<tr id="e${entry.sequence}" data-kind="${group}" data-member="${escape(entry.member ?? '-')}" class="g-${group}${entry.kind === 'finding-cleared' ? ' gone' : ''}">`,
     `<td class="n"><a href="#e${entry.sequence}">${entry.sequence}</a></td>`,
-    `<td class="t">${timeOfRow(entry.happenedAt)}</td><td>${escape(entry.kind)}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
-    `<td><span class="x">${escape(entry.text)}</span>${marks.join(' ')}${quoted}</td></tr>`,
+    `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(entry.kind)}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
+    `<td><span class="x">${escape(entry.text)}</span>${annotations.join(' ')}${quoted}</td></tr>`,
   ].join('');
 }
 
-function commands(runs: readonly Run[]): readonly string[] {
+function renderCommands(runs: readonly Run[]): readonly string[] {
   if (runs.length === 0) return [`<p>${REPORT_PAGE.noRun()}</p>`];
   return runs.flatMap((run) => {
-    const sent = commandsRun(run).map(({ id, text, steps }) => {
+    const sent = listExecutedScripts(run).map(({ id, text, steps }) => {
       const members = steps.map(
-        (step) => `<li><strong>${escape(step.member)}</strong>: ${escape(stepOutcomeWords(step))}</li>`,
+        (step) => `<li><strong>${escape(step.member)}</strong>: ${escape(formatStepResult(step))}</li>`,
       );
       const on = escape(steps.map(({ member }) => member).join(', '));
       return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
     });
-    const why = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
-    const told = explanationWords(run);
-    const end = told === null ? [] : [`<p>${escape(told)}</p>`];
+    const reasonLines = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
+    const explanation = formatRunExplanation(run);
+    const end = explanation === null ? [] : [`<p>${escape(explanation)}</p>`];
     const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
     return [
       `<h3>Run ${run.id}: ${run.strategy}</h3>`,
-      `<p>${escape(runSummaryWords(run))}</p>`,
-      ...why,
+      `<p>${escape(formatReportRunSummary(run))}</p>`,
+      ...reasonLines,
       ...end,
       '<div class="sent">',
       ...none,
@@ -160,11 +166,11 @@ function commands(runs: readonly Run[]): readonly string[] {
 }
 
 /** Paper leaves the date out where all of it is of one day. */
-function timeOfRow(at: number): string {
+function renderRowTime(at: number): string {
   const [date = '', rest = ''] = shortTime(at).split(' ');
   return `<time datetime="${isoTime(at)}"><span class="d">${date} </span>${rest}</time>`;
 }
 
-function time(at: number): string {
+function renderTime(at: number): string {
   return `<time datetime="${isoTime(at)}">${shortTime(at)}</time>`;
 }

@@ -2,19 +2,19 @@
  * A report as JSON, with everything that the chain covers, so that another program can check it. Pure. The form is that of
  * `schema.ts`: what is unknown is null, never absent, but for the extras of an entry, which are part of its hash.
  */
-import type { Incident, Moment } from '../domain/incident/incident.ts';
+import type { Incident, Attribution } from '../domain/incident/incident.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../messages/runs/run.ts';
-import { stepWords } from '../messages/runs/step.ts';
-import { lanesOf, outagesOf, type Lane } from '../domain/timeline/lanes.ts';
+import { formatRunExplanation } from '../messages/runs/run.ts';
+import { formatStepNote } from '../messages/runs/step.ts';
+import { buildSwimlanes, findOutages, type Swimlane } from '../domain/timeline/lanes.ts';
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
 import { isoTime } from '../messages/cards/values.ts';
 
-export function reportJson(subject: ReportSubject): string {
+export function renderJsonReport(subject: ReportSubject): string {
   const { kind, name, cluster, madeAt, generator, members, runs, incident, entries, head, range } = subject;
-  const lanes = lanesOf(subject);
+  const lanes = buildSwimlanes(subject);
   const value = {
     format: REPORT_FORMAT,
     version: 1,
@@ -23,23 +23,23 @@ export function reportJson(subject: ReportSubject): string {
     generator,
     range: range === null ? null : { from: isoTime(range.from), to: isoTime(range.to) },
     head,
-    incident: incident === null ? null : incidentOf(incident),
+    incident: incident === null ? null : serializeIncident(incident),
     members,
-    lanes: lanes.map(laneOf),
-    outages: outagesOf(lanes).map(({ from, to, earliest, until, whole }) => ({
+    lanes: lanes.map(serializeLane),
+    outages: findOutages(lanes).map(({ from, to, earliest, until, whole }) => ({
       earliest: isoTime(earliest),
       from: isoTime(from),
       until: isoTime(until),
       to: isoTime(to),
       whole,
     })),
-    runs: runs.map(runOf),
-    entries: entries.map(entryOf),
+    runs: runs.map(serializeRun),
+    entries: entries.map(serializeEntry),
   };
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-function entryOf({ entry, lateMs, correctedBy }: OrderedEntry): unknown {
+function serializeEntry({ entry, lateMs, correctedBy }: OrderedEntry): unknown {
   return {
     ...entry,
     happenedAt: isoTime(entry.happenedAt),
@@ -50,7 +50,7 @@ function entryOf({ entry, lateMs, correctedBy }: OrderedEntry): unknown {
   };
 }
 
-function laneOf({ cluster, member, segments }: Lane): unknown {
+function serializeLane({ cluster, member, segments }: Swimlane): unknown {
   return {
     cluster,
     member,
@@ -64,8 +64,8 @@ function laneOf({ cluster, member, segments }: Lane): unknown {
   };
 }
 
-function runOf(run: Run): unknown {
-  const texts = new Map(run.compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
+function serializeRun(run: Run): unknown {
+  const scripts = new Map(run.compiled.map(({ id, member, text }) => [`${id}@${member}`, text]));
   return {
     id: run.id,
     cluster: run.cluster,
@@ -75,9 +75,9 @@ function runOf(run: Run): unknown {
     reason: run.reason,
     requestedBy: run.requesterDescribedAs,
     createdAt: isoTime(run.createdAt),
-    startedAt: timeOf(run.startedAt),
-    endedAt: timeOf(run.endedAt),
-    explanation: explanationWords(run),
+    startedAt: serializeTime(run.startedAt),
+    endedAt: serializeTime(run.endedAt),
+    explanation: formatRunExplanation(run),
     approvals: run.approvals.map(({ describedAs, at, decision, reason }) => ({
       by: describedAs,
       at: isoTime(at),
@@ -89,17 +89,17 @@ function runOf(run: Run): unknown {
       member,
       state,
       attempts,
-      startedAt: timeOf(startedAt),
-      endedAt: timeOf(endedAt),
+      startedAt: serializeTime(startedAt),
+      endedAt: serializeTime(endedAt),
       exitCode,
-      note: note === null ? null : stepWords(note),
+      note: note === null ? null : formatStepNote(note),
       output,
-      command: texts.get(`${id}@${member}`) ?? null,
+      command: scripts.get(`${id}@${member}`) ?? null,
     })),
   };
 }
 
-function incidentOf(incident: Incident): unknown {
+function serializeIncident(incident: Incident): unknown {
   const { id, cluster, title, severity, state, lead, origin, reopens, summary, runs } = incident;
   return {
     id,
@@ -109,20 +109,20 @@ function incidentOf(incident: Incident): unknown {
     state,
     lead,
     origin,
-    opened: momentOf(incident.opened),
-    acknowledged: momentOf(incident.acknowledged),
-    mitigated: momentOf(incident.mitigated),
-    resolved: momentOf(incident.resolved),
+    opened: serializeMilestone(incident.opened),
+    acknowledged: serializeMilestone(incident.acknowledged),
+    mitigated: serializeMilestone(incident.mitigated),
+    resolved: serializeMilestone(incident.resolved),
     reopens,
     summary,
     runs,
   };
 }
 
-function momentOf(moment: Moment | null): unknown {
-  return moment === null ? null : { at: isoTime(moment.at), by: moment.by };
+function serializeMilestone(milestone: Attribution | null): unknown {
+  return milestone === null ? null : { at: isoTime(milestone.at), by: milestone.by };
 }
 
-function timeOf(at: number | null): string | null {
+function serializeTime(at: number | null): string | null {
   return at === null ? null : isoTime(at);
 }

@@ -4,96 +4,115 @@
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { explanationWords } from '../messages/runs/run.ts';
+import { formatRunExplanation } from '../messages/runs/run.ts';
 import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
-import { detectionOf, helpedBy, impactOf, leftToDo, summaryOf } from '../messages/report/sections.ts';
+import {
+  buildReportDetection,
+  buildReportResolution,
+  buildReportImpact,
+  listOpenItems,
+  buildReportSummary,
+} from '../messages/report/sections.ts';
 import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { commandsRun } from './commands-run.ts';
-import { marksOf, runSummaryWords, stepOutcomeWords, reportTitle } from '../messages/report/phrases.ts';
+import { listExecutedScripts } from './commands-run.ts';
+import {
+  listEntryAnnotations,
+  formatReportRunSummary,
+  formatStepResult,
+  formatReportTitle,
+} from '../messages/report/phrases.ts';
 import { shortTime } from '../messages/cards/values.ts';
-import { REPORT_PAGE, chainHeadWords } from '../messages/report/page.ts';
+import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 
 const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
 
-export function reportMarkdown(subject: ReportSubject): string {
+export function renderMarkdownReport(subject: ReportSubject): string {
   return [
-    `# ${escape(reportTitle(subject))}`,
+    `# ${escape(formatReportTitle(subject))}`,
     '',
-    REPORT_PAGE.made(shortTime(subject.madeAt), escape(subject.generator)),
+    REPORT_PAGE.generated(shortTime(subject.madeAt), escape(subject.generator)),
     '',
-    ...section('Summary', pairs(subject)),
-    ...section('Impact', impact(subject)),
-    ...section('Detection', bullets(detectionOf(subject))),
-    ...section('Timeline', timeline(subject.entries)),
-    ...section('Commands run', commands(subject.runs)),
-    ...section('What helped', [...bullets(helpedBy(subject)), '', TO_FILL_IN]),
-    ...section('Follow-ups', [
-      ...leftToDo(subject).map((line) => `- [ ] ${escape(line)}`),
+    ...renderSection('Summary', renderSummary(subject)),
+    ...renderSection('Impact', renderImpact(subject)),
+    ...renderSection('Detection', renderList(buildReportDetection(subject))),
+    ...renderSection('Timeline', renderTimeline(subject.entries)),
+    ...renderSection('Commands run', renderCommands(subject.runs)),
+    ...renderSection('What helped', [...renderList(buildReportResolution(subject)), '', TO_FILL_IN]),
+    ...renderSection('Follow-ups', [
+      ...listOpenItems(subject).map((line) => `- [ ] ${escape(line)}`),
       ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),
     ]),
-    chainHeadWords(subject, (text) => `\`${text}\``),
+    formatChainHeadFooter(subject, (text) => `\`${text}\``),
     '',
   ].join('\n');
 }
 
-function section(title: string, lines: readonly string[]): readonly string[] {
+function renderSection(title: string, lines: readonly string[]): readonly string[] {
   return [`## ${title}`, '', ...lines, ''];
 }
 
-function bullets(lines: readonly string[]): readonly string[] {
+function renderList(lines: readonly string[]): readonly string[] {
   return lines.map((line) => `- ${escape(line)}`);
 }
 
-function pairs(subject: ReportSubject): readonly string[] {
-  return summaryOf(subject).map(([label, value]) => `- **${escape(label)}:** ${escape(value)}`);
+function renderSummary(subject: ReportSubject): readonly string[] {
+  return buildReportSummary(subject).map(([label, value]) => `- **${escape(label)}:** ${escape(value)}`);
 }
 
-function impact(subject: ReportSubject): readonly string[] {
-  const { sentences, members } = impactOf(subject);
+function renderImpact(subject: ReportSubject): readonly string[] {
+  const { sentences, members } = buildReportImpact(subject);
   const rows = members.map(({ member, out, states }) => `| ${escape(member)} | ${escape(out)} | ${escape(states)} |`);
   const table =
     rows.length === 0 ? [] : ['', `| ${REPORT_PAGE.impactColumns().join(' | ')} |`, '|---|---:|---|', ...rows];
-  return [...bullets(sentences), ...table, '', TO_FILL_IN];
+  return [...renderList(sentences), ...table, '', TO_FILL_IN];
 }
 
-function timeline(entries: readonly OrderedEntry[]): readonly string[] {
+function renderTimeline(entries: readonly OrderedEntry[]): readonly string[] {
   if (entries.length === 0) return ['No entries.'];
   return [
     `| ${REPORT_PAGE.entryColumns().join(' | ')} |`,
     '|---:|---|---|---|---|---|',
-    ...entries.map(row),
-    ...entries.flatMap(quotation),
+    ...entries.map(renderRow),
+    ...entries.flatMap(renderEvidence),
   ];
 }
 
-function row(ordered: OrderedEntry): string {
+function renderRow(ordered: OrderedEntry): string {
   const { entry } = ordered;
   const { author, link } = entry;
   const source = [...(author === undefined ? [] : [`written by ${author}`]), ...(link === undefined ? [] : [link])];
-  const known = [...marksOf(ordered), ...source].map(escape).join('; ');
-  return `| ${entry.sequence} | ${shortTime(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(entry.text)} | ${known} |`;
+  const remarks = [...listEntryAnnotations(ordered), ...source].map(escape).join('; ');
+  return `| ${entry.sequence} | ${shortTime(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(entry.text)} | ${remarks} |`;
 }
 
-function quotation({ entry }: OrderedEntry): readonly string[] {
+function renderEvidence({ entry }: OrderedEntry): readonly string[] {
   if (entry.evidence === null || entry.evidence.trim() === '') return [];
   return ['', `Entry ${entry.sequence}:`, '', ...fenceMarkdown(entry.evidence, 'text')];
 }
 
-function commands(runs: readonly Run[]): readonly string[] {
+function renderCommands(runs: readonly Run[]): readonly string[] {
   if (runs.length === 0) return [REPORT_PAGE.noRun()];
   return runs.flatMap((run) => {
-    const sent = commandsRun(run).flatMap(({ id, text, steps }) => [
+    const sent = listExecutedScripts(run).flatMap(({ id, text, steps }) => [
       `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
       '',
-      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(stepOutcomeWords(step))}`),
+      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(formatStepResult(step))}`),
       '',
       ...fenceMarkdown(text, 'sh'),
       '',
     ]);
-    const why = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
-    const told = explanationWords(run);
-    const end = told === null ? [] : [escape(told), ''];
+    const reasonLines = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
+    const explanation = formatRunExplanation(run);
+    const end = explanation === null ? [] : [escape(explanation), ''];
     const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
-    return [`### Run ${run.id}: ${run.strategy}`, '', escape(runSummaryWords(run)), '', ...why, ...end, ...none];
+    return [
+      `### Run ${run.id}: ${run.strategy}`,
+      '',
+      escape(formatReportRunSummary(run)),
+      '',
+      ...reasonLines,
+      ...end,
+      ...none,
+    ];
   });
 }

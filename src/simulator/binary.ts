@@ -1,37 +1,44 @@
 /**
- * A file that looks like an lxd binary to whoever reads it the way the probe does: ELF64 with one loaded segment, the names of the
- * API extensions, their `{pointer, length}` entries, the slice header that points to them, and the texts that carry the schema
- * versions. It is data: nothing in it can run. Layout of a Go binary for linux/amd64 that is not position independent.
+ * Builds a fake lxd binary that the probe can measure. It is an ELF64 file with one loaded segment that contains the
+ * API extension names, their `{pointer, length}` entries, the slice header that points to the entries, and the SQL
+ * strings with the schema versions. The layout is that of a Go binary for linux/amd64. The file contains no executable
+ * code.
  */
 
 export interface LxdBinarySpec {
-  /** In order; the first one is `storage_zfs_remove_snapshots`, as in every LXD. More than 50. */
+  /**
+   * The API extension names in order. There must be more than 50, and the first must be `storage_zfs_remove_snapshots`,
+   * as in every LXD.
+   */
   readonly names: readonly string[];
   readonly globalSchema: number;
   readonly localSchema: number;
-  /** Stands in the file as text, so that files of equal counts differ. */
+  /** Embedded in the file as text, so that binaries with the same API extension count differ. */
   readonly version: string;
-  /** Where the segment is loaded. Default 0x400000. */
+  /** The load address of the segment. Defaults to 0x400000. */
   readonly loadAddress?: number;
-  /** Linked as a position-independent executable. */
+  /** Whether to mark the file as a position-independent executable. */
   readonly pie?: boolean;
 }
 
-const HEADER = 64;
-const PROGRAM_HEADER = 56;
+const ELF_HEADER_BYTES = 64;
+const PROGRAM_HEADER_BYTES = 56;
 const FIRST_NAME = 'storage_zfs_remove_snapshots';
 const EXECUTABLE = 2;
 const POSITION_INDEPENDENT = 3;
 const AMD64 = 62;
-const LOADED = 1;
-const READABLE = 4;
+const PT_LOAD = 1;
+const PF_R = 4;
 
 function align(size: number): number {
   return Math.ceil(size / 16) * 16;
 }
 
-/** Schema statements as LXD has them: the local database's, an old one's, the global one's. */
-function schemaTexts({ localSchema, globalSchema }: LxdBinarySpec): string {
+/**
+ * Builds the schema statements that a real LXD contains: those of the local database, of an old schema version, and of
+ * the global database.
+ */
+function buildSchemaStatements({ localSchema, globalSchema }: LxdBinarySpec): string {
   return [localSchema, 14, globalSchema]
     .map((version) => `INSERT INTO schema (version, updated_at) VALUES (${String(version)}, strftime("%s"))\n`)
     .join('');
@@ -43,40 +50,43 @@ function writeHeaders(file: DataView, loadAddress: number, pie: boolean): void {
   file.setUint16(18, AMD64, true);
   file.setUint32(20, 1, true);
   file.setBigUint64(24, BigInt(loadAddress), true);
-  file.setBigUint64(32, BigInt(HEADER), true);
-  file.setUint16(52, HEADER, true);
-  file.setUint16(54, PROGRAM_HEADER, true);
+  file.setBigUint64(32, BigInt(ELF_HEADER_BYTES), true);
+  file.setUint16(52, ELF_HEADER_BYTES, true);
+  file.setUint16(54, PROGRAM_HEADER_BYTES, true);
   file.setUint16(56, 1, true);
-  file.setUint32(HEADER, LOADED, true);
-  file.setUint32(HEADER + 4, READABLE, true);
-  file.setBigUint64(HEADER + 16, BigInt(loadAddress), true);
-  file.setBigUint64(HEADER + 24, BigInt(loadAddress), true);
-  file.setBigUint64(HEADER + 32, BigInt(file.byteLength), true);
-  file.setBigUint64(HEADER + 40, BigInt(file.byteLength), true);
-  file.setBigUint64(HEADER + 48, 4096n, true);
+  file.setUint32(ELF_HEADER_BYTES, PT_LOAD, true);
+  file.setUint32(ELF_HEADER_BYTES + 4, PF_R, true);
+  file.setBigUint64(ELF_HEADER_BYTES + 16, BigInt(loadAddress), true);
+  file.setBigUint64(ELF_HEADER_BYTES + 24, BigInt(loadAddress), true);
+  file.setBigUint64(ELF_HEADER_BYTES + 32, BigInt(file.byteLength), true);
+  file.setBigUint64(ELF_HEADER_BYTES + 40, BigInt(file.byteLength), true);
+  file.setBigUint64(ELF_HEADER_BYTES + 48, 4096n, true);
 }
 
-/** Go's linker puts strings together sorted by length, without anything between them. */
-function placeNames(names: readonly string[], from: number): ReadonlyMap<string, number> {
-  const places = new Map<string, number>();
+/**
+ * Assigns a file offset to each name. Like Go's linker, it sorts the strings by length and packs them without
+ * separators.
+ */
+function assignOffsets(names: readonly string[], from: number): ReadonlyMap<string, number> {
+  const offsets = new Map<string, number>();
   let at = from;
   for (const name of [...names].sort((a, b) => a.length - b.length || (a < b ? -1 : 1))) {
-    places.set(name, at);
+    offsets.set(name, at);
     at += name.length;
   }
-  return places;
+  return offsets;
 }
 
-/** Throws on a list that no LXD has: that is a bug of the scenario. */
+/** Throws on an API extension list that no real LXD could have, which is a bug in the scenario. */
 export function buildLxdBinary(spec: LxdBinarySpec): Uint8Array {
   const { names, loadAddress = 0x400000 } = spec;
   if (names[0] !== FIRST_NAME || names.length <= 50 || new Set(names).size !== names.length) {
     throw new Error('not a list of API extensions');
   }
-  const texts = new TextEncoder().encode(`lxd ${spec.version}\n${schemaTexts(spec)}`);
-  const textsAt = HEADER + PROGRAM_HEADER;
+  const texts = new TextEncoder().encode(`lxd ${spec.version}\n${buildSchemaStatements(spec)}`);
+  const textsAt = ELF_HEADER_BYTES + PROGRAM_HEADER_BYTES;
   const namesAt = textsAt + texts.length;
-  const places = placeNames(names, namesAt);
+  const offsets = assignOffsets(names, namesAt);
   const entriesAt = align(namesAt + names.join('').length);
   const sliceAt = align(entriesAt + names.length * 16);
   const bytes = new Uint8Array(sliceAt + 32);
@@ -84,7 +94,7 @@ export function buildLxdBinary(spec: LxdBinarySpec): Uint8Array {
   writeHeaders(file, loadAddress, spec.pie ?? false);
   bytes.set(texts, textsAt);
   names.forEach((name, index) => {
-    const at = places.get(name) ?? 0;
+    const at = offsets.get(name) ?? 0;
     bytes.set(new TextEncoder().encode(name), at);
     file.setBigUint64(entriesAt + index * 16, BigInt(loadAddress + at), true);
     file.setBigUint64(entriesAt + index * 16 + 8, BigInt(name.length), true);

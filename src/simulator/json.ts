@@ -1,9 +1,11 @@
-/** JSON that the rehearsal itself wrote, read back with a guard. The guards are shallow: they tell ours from foreign or cut text. */
-export function parseJson<T>(text: string | null, isWanted: (value: unknown) => value is T): T | null {
+/**
+ * Parses JSON that the simulator itself wrote. The type guards are shallow and only reject foreign or truncated text.
+ */
+export function parseJsonAs<T>(text: string | null, isExpected: (value: unknown) => value is T): T | null {
   if (text === null) return null;
   try {
     const value: unknown = JSON.parse(text);
-    return isWanted(value) ? value : null;
+    return isExpected(value) ? value : null;
   } catch {
     return null;
   }

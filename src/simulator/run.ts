@@ -1,110 +1,124 @@
 /**
- * A running rehearsal: simulated members on loopback, each behind a real SSH server. Owns its life from a scenario or a saved
- * state to its end; the loop is `host/live.ts`, what LXD does is in `model/`, what a script sees in `tools/`.
+ * Runs the simulator: simulated members on loopback, each behind a real SSH server. This file manages its life cycle,
+ * from a scenario or a saved state until shutdown. The real-time loop is in `host/live.ts`, LXD's behavior is in
+ * `model/`, and the commands that scripts call are in `tools/`.
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Series } from './builds.ts';
-import { ensureKey, writeClusters, writeKnownHosts } from './host/config-files.ts';
-import type { Place } from './host/config-files.ts';
-import { layoutOf } from './host/layout.ts';
-import type { Layout } from './host/layout.ts';
-import { goLive } from './host/live.ts';
-import { hostOf, prepareScenario } from './host/prepare.ts';
-import { findUnprefixedPath, startText } from './host/run-text.ts';
-import { findRunning, loadSaved, removeInfo, save, startTicksOf, writeInfo } from './host/saved.ts';
-import type { RehearsalInfo } from './host/saved.ts';
+import { ensureKey, writeClustersConfig, writeKnownHosts } from './host/config-files.ts';
+import type { MemberEndpoint } from './host/config-files.ts';
+import { buildLayout } from './host/layout.ts';
+import type { SimulatorLayout } from './host/layout.ts';
+import { startLiveSimulation } from './host/live.ts';
+import { getMemberHost, prepareScenario } from './host/prepare.ts';
+import { findUnprefixedPath, spawnScript } from './host/run-text.ts';
+import {
+  findRunningSimulator,
+  loadSimulation,
+  removeInfo,
+  saveSimulation,
+  readStartTicks,
+  writeInfo,
+} from './host/saved.ts';
+import type { SimulatorInfo } from './host/saved.ts';
 import { openBlackHole, openMemberServer } from './host/ssh-server.ts';
 import type { MemberServer } from './host/ssh-server.ts';
-import type { ClusterState, MemberState } from './model/types.ts';
+import type { SimulatedCluster, SimulatedMember } from './model/types.ts';
 import type { World } from './model/world.ts';
 import { findScenario } from './scenarios.ts';
 import type { Scenario } from './scenarios.ts';
 
-export interface RehearsalOptions {
+export interface SimulatorOptions {
   readonly scenario: string;
-  /** Everything of the rehearsal lives here. */
+  /** The directory that holds all of the simulator's files. */
   readonly dir: string;
   readonly series?: Series | undefined;
-  /** Ends by itself after so long without a connection or an exec. Default 30 min; 0 for never. */
+  /**
+   * The simulator exits after this long without a connection or command. Defaults to 30 minutes; 0 disables the
+   * timeout.
+   */
   readonly idleMs?: number;
-  /** Throw away what was saved of the same scenario and start it anew. */
+  /** Discard any saved state of the same scenario and start from the beginning. */
   readonly fresh?: boolean | undefined;
-  /** Same seed, same history. */
+  /** The random seed. The same seed gives the same history. */
   readonly seed?: number;
-  /** Told of every text that a member is about to run, for tests. */
+  /** Called with every script that a member is about to run. For tests. */
   readonly onText?: (member: string, text: string) => void;
 }
 
-export interface Rehearsal {
-  readonly info: RehearsalInfo;
-  /** Path of the clusters.yaml that leads here. */
+export interface Simulator {
+  readonly info: SimulatorInfo;
+  /** The path of the clusters.yaml that points to this simulator. */
   readonly config: string;
-  /** The simulated cluster itself, for tests. */
+  /** The simulated cluster, exposed for tests. */
   readonly world: World;
-  /** Resolves when it has ended: by `close`, by `stopRehearsal`, or because nobody used it. */
+  /** Resolves when the simulator has stopped because of `close`, `stopSimulator` or the idle timeout. */
   readonly ended: Promise<void>;
   close(): Promise<void>;
 }
 
-const IDLE_MS = 30 * 60_000;
-const SAVE_EVERY_MS = 1000;
-const SEED = 7;
+const IDLE_TIMEOUT_MS = 30 * 60_000;
+const SAVE_INTERVAL_MS = 1000;
+const DEFAULT_SEED = 7;
 const CLUSTER_NAME = 'rehearsal';
 
-/** Throws when the host can't do it (not Linux, a tool missing) or when a rehearsal runs in that directory already. */
-export async function runRehearsal(options: RehearsalOptions): Promise<Rehearsal> {
+/**
+ * Starts the simulator in this process. Throws if the host is not Linux, a required tool is missing, or a simulator is
+ * already running in the directory.
+ */
+export async function runSimulator(options: SimulatorOptions): Promise<Simulator> {
   if (process.platform !== 'linux') throw new Error('it needs Linux, since the members’ scripts run on this machine');
   const scenario = findScenario(options.scenario);
   if (scenario === undefined) throw new Error(`there is no scenario ${options.scenario}`);
   const series = options.series ?? '5.21';
-  const layout = layoutOf(resolve(options.dir));
+  const layout = buildLayout(resolve(options.dir));
   mkdirSync(layout.dir, { recursive: true, mode: 0o700 });
-  const other = findRunning(layout);
+  const other = findRunningSimulator(layout);
   if (other !== null) throw new Error(`one runs in ${layout.dir} already, as process ${String(other.pid)}`);
   rmSync(layout.stopFile, { force: true });
-  const saved = loadSaved(layout);
+  const saved = loadSimulation(layout);
   const isSame = saved?.scenario === scenario.name && saved.series === series;
-  const known = isSame && options.fresh !== true ? saved : null;
-  const seed = options.seed ?? SEED;
-  const state = known?.state ?? prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed });
-  return open({
+  const resumed = isSame && options.fresh !== true ? saved : null;
+  const seed = options.seed ?? DEFAULT_SEED;
+  const state = resumed?.state ?? prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed });
+  return startSimulator({
     layout,
     scenario,
     series,
     state,
     before: saved?.places ?? [],
-    idleMs: options.idleMs ?? IDLE_MS,
+    idleMs: options.idleMs ?? IDLE_TIMEOUT_MS,
     onText: options.onText ?? (() => undefined),
   });
 }
 
-interface Opening {
-  readonly layout: Layout;
+interface StartupContext {
+  readonly layout: SimulatorLayout;
   readonly scenario: Scenario;
   readonly series: Series;
-  readonly state: ClusterState;
-  /** Where members listened last time, in whatever scenario: kept where possible. */
-  readonly before: readonly Place[];
+  readonly state: SimulatedCluster;
+  /** Where the members listened last time, in any scenario. The ports are reused if possible. */
+  readonly before: readonly MemberEndpoint[];
   readonly idleMs: number;
   readonly onText: (member: string, text: string) => void;
 }
 
-async function open(opening: Opening): Promise<Rehearsal> {
-  const { layout, scenario, series, state, idleMs } = opening;
+async function startSimulator(startup: StartupContext): Promise<Simulator> {
+  const { layout, scenario, series, state, idleMs } = startup;
   let activeAt = Date.now();
   let savedAt = 0;
-  const servers = await openServers(opening, () => {
+  const servers = await openServers(startup, () => {
     activeAt = Date.now();
   });
-  const places = placesOf(state, servers);
-  const keep = (): void => save(layout, { version: 1, scenario: scenario.name, series, places, state });
-  const life = goLive(layout, state, () => {
+  const places = listEndpoints(state, servers);
+  const saveState = (): void => saveSimulation(layout, { version: 1, scenario: scenario.name, series, places, state });
+  const simulation = startLiveSimulation(layout, state, () => {
     const now = Date.now();
     if (servers.some((server) => server.running() > 0)) activeAt = now;
-    if (now - savedAt > SAVE_EVERY_MS) {
+    if (now - savedAt > SAVE_INTERVAL_MS) {
       savedAt = now;
-      keep();
+      saveState();
     }
     if (existsSync(layout.stopFile) || (idleMs > 0 && now - activeAt > idleMs)) void close();
   });
@@ -117,33 +131,41 @@ async function open(opening: Opening): Promise<Rehearsal> {
     if (closing) return ended;
     closing = true;
     await Promise.all(servers.map((server) => server.close()));
-    life.close();
-    keep();
+    simulation.close();
+    saveState();
     removeInfo(layout);
     rmSync(layout.stopFile, { force: true });
     finish();
     return ended;
   }
-  const info = announce(opening, places);
-  return { info, config: layout.config, world: life.world, ended, close };
+  const info = writeConnectionFiles(startup, places);
+  return { info, config: layout.config, world: simulation.world, ended, close };
 }
 
-function placesOf(state: ClusterState, servers: readonly MemberServer[]): readonly Place[] {
+function listEndpoints(state: SimulatedCluster, servers: readonly MemberServer[]): readonly MemberEndpoint[] {
   return state.members.map((member, index) => ({
     name: member.name,
-    host: hostOf(index),
+    host: getMemberHost(index),
     port: servers[index]?.port ?? 0,
   }));
 }
 
-/** The files that lead here, the card last: whoever sees it can connect. */
-function announce({ layout, scenario, series, state }: Opening, places: readonly Place[]): RehearsalInfo {
+/** Writes the configuration files and then the info file, so that a client that sees the info file can connect. */
+function writeConnectionFiles(
+  { layout, scenario, series, state }: StartupContext,
+  places: readonly MemberEndpoint[],
+): SimulatorInfo {
   const changed = new Set(state.members.filter((one) => one.faults.hostKeyChanged).map((one) => one.name));
   writeKnownHosts(layout, places, changed);
-  writeClusters(layout, CLUSTER_NAME, places, `Rehearsal "${scenario.name}", not production; --fresh begins it anew`);
-  const info: RehearsalInfo = {
+  writeClustersConfig(
+    layout,
+    CLUSTER_NAME,
+    places,
+    `Rehearsal "${scenario.name}", not production; --fresh begins it anew`,
+  );
+  const info: SimulatorInfo = {
     pid: process.pid,
-    startTicks: startTicksOf(process.pid) ?? '',
+    startTicks: readStartTicks(process.pid) ?? '',
     scenario: scenario.name,
     series,
     config: layout.config,
@@ -153,24 +175,24 @@ function announce({ layout, scenario, series, state }: Opening, places: readonly
   return info;
 }
 
-async function openServers(opening: Opening, onActivity: () => void): Promise<readonly MemberServer[]> {
-  const clientKey = ensureKey(opening.layout, 'client').public;
+async function openServers(startup: StartupContext, onActivity: () => void): Promise<readonly MemberServer[]> {
+  const clientKey = ensureKey(startup.layout, 'client').public;
   const servers: MemberServer[] = [];
-  for (const [index, member] of opening.state.members.entries()) {
-    servers.push(await openServer(opening, member, index, clientKey, onActivity));
+  for (const [index, member] of startup.state.members.entries()) {
+    servers.push(await openServer(startup, member, index, clientKey, onActivity));
   }
   return servers;
 }
 
 async function openServer(
-  { layout, before, onText }: Opening,
-  member: MemberState,
+  { layout, before, onText }: StartupContext,
+  member: SimulatedMember,
   index: number,
   clientKey: string,
   onActivity: () => void,
 ): Promise<MemberServer> {
-  const host = hostOf(index);
-  const port = before.find((place) => place.name === member.name)?.port ?? 0;
+  const host = getMemberHost(index);
+  const port = before.find((endpoint) => endpoint.name === member.name)?.port ?? 0;
   if (member.faults.partitioned) return openBlackHole(host, port);
   return openMemberServer({
     host,
@@ -182,7 +204,7 @@ async function openServer(
       const path = findUnprefixedPath(`${command}\n${input ?? ''}`);
       if (path === null) {
         onText(member.name, input ?? command);
-        return startText(layout, member.name, command, member.faults.delayMs / 1000);
+        return spawnScript(layout, member.name, command, member.faults.delayMs / 1000);
       }
       return { refusal: `rehearsal: refused, a path of LXD’s own does not hang on LOCKSTEP_ROOT: ${path}` };
     },

@@ -1,50 +1,50 @@
 /**
- * What a scenario can do to a new cluster: the acts of a person or of the hardware, and letting time pass. Every act goes the way
- * the real one would, so that logs, counters and files are the ones that such a history leaves.
+ * The actions available to a scenario: operator commands, failures, and the passage of time. Each action follows the
+ * same path as in a real cluster, so it leaves realistic logs, counters and files.
  */
-import { runSql } from './model/sql.ts';
+import { executeSql } from './model/sql.ts';
 import { mapNodes } from './model/tables.ts';
 import { advance } from './model/advance.ts';
 import type { SeriesBuilds } from './builds.ts';
 import { evacuateInstances } from './model/daemon.ts';
-import { addChange, linkRevision, refreshSteps } from './model/snapd.ts';
-import type { MemberState } from './model/types.ts';
-import { launch, startSockets, startUnit, stopUnit } from './model/unit.ts';
-import { newRecordPid, PATCH_FILE, requireMember } from './model/world.ts';
+import { addChange, linkRevision, buildRefreshSteps } from './model/snapd.ts';
+import type { SimulatedMember } from './model/types.ts';
+import { runStartScript, startSockets, startUnit, stopUnit } from './model/unit.ts';
+import { allocateRecordPid, PATCH_FILE, requireMember } from './model/world.ts';
 import type { World } from './model/world.ts';
 import { SESSION_CMDLINE } from './processes.ts';
 
-export interface Stage {
+export interface ScenarioActions {
   readonly world: World;
   readonly builds: SeriesBuilds;
   readonly names: readonly string[];
-  member(name: string): MemberState;
-  /** Seconds of simulated time. */
+  member(name: string): SimulatedMember;
+  /** Advances the simulated time by this many seconds. */
   pass(seconds: number): void;
-  /** `snap refresh lxd --revision=…`, side by side. */
+  /** Runs `snap refresh lxd --revision=…` on the members in parallel. */
   refresh(names: readonly string[], revision: string): void;
-  /** `snap stop lxd`, side by side. Instances end with it. */
+  /** Runs `snap stop lxd` on the members in parallel, which also stops their instances. */
   snapStop(names: readonly string[]): void;
-  /** Another revision under a stopped snap. */
+  /** Switches the revision of a stopped snap without starting it. */
   swapRevision(names: readonly string[], revision: string): void;
   restart(names: readonly string[]): void;
-  /** A revision is released into the channel that the members track. */
+  /** Publishes a revision to the channel that the members track. */
   release(revision: string): void;
   writePatch(name: string, text: string): void;
   sql(text: string): void;
-  /** `lxc cluster evacuate --force`: its instances end. */
+  /** Simulates `lxc cluster evacuate --force`, which stops the member's instances. */
   evacuate(name: string): void;
-  /** Somebody has `lxc monitor` open there. */
+  /** Opens an `lxc monitor` session on the member. */
   openSession(name: string): void;
   closeSessions(name: string): void;
-  /** A change of snapd's own that does not come to an end. */
+  /** Starts a snapd auto-refresh that never finishes. */
   pendingChange(name: string): void;
 }
 
-export function makeStage(world: World, builds: SeriesBuilds): Stage {
+export function createScenarioActions(world: World, builds: SeriesBuilds): ScenarioActions {
   const { state } = world;
-  const each = (names: readonly string[], act: (member: MemberState) => void): void => {
-    for (const name of names) act(requireMember(state, name));
+  const forEachMember = (names: readonly string[], action: (member: SimulatedMember) => void): void => {
+    for (const name of names) action(requireMember(state, name));
   };
   return {
     world,
@@ -53,22 +53,22 @@ export function makeStage(world: World, builds: SeriesBuilds): Stage {
     member: (name) => requireMember(state, name),
     pass: (seconds) => advance(world, state.now + seconds * 1000),
     refresh(names, revision) {
-      each(names, (member) => {
-        const steps = refreshSteps(revision);
+      forEachMember(names, (member) => {
+        const steps = buildRefreshSteps(revision);
         addChange(world, member, { kind: 'refresh-snap', summary: 'Refresh "lxd" snap', steps });
       });
     },
     snapStop(names) {
-      each(names, (member) => {
+      forEachMember(names, (member) => {
         const change = { kind: 'service-control', summary: 'Running service command' };
         addChange(world, member, { ...change, steps: [{ kind: 'stop' }] });
       });
     },
-    swapRevision: (names, revision) => each(names, (member) => linkRevision(world, member, revision)),
+    swapRevision: (names, revision) => forEachMember(names, (member) => linkRevision(world, member, revision)),
     restart(names) {
-      each(names, (member) => {
+      forEachMember(names, (member) => {
         stopUnit(world, member, 'refresh-snap');
-        if (member.unit.stop === null) launch(world, member);
+        if (member.unit.stop === null) runStartScript(world, member);
         else member.unit.stop.startAfter = true;
       });
     },
@@ -77,14 +77,14 @@ export function makeStage(world: World, builds: SeriesBuilds): Stage {
     },
     writePatch: (name, text) => world.disk(requireMember(state, name)).write(PATCH_FILE, text),
     sql(text) {
-      state.database = runSql(state.database, text, state.now).database;
+      state.database = executeSql(state.database, text, state.now).database;
     },
     evacuate(name) {
       state.database = mapNodes(state.database, (row) => (row['name'] === name ? { ...row, state: 2 } : row));
       evacuateInstances(world, requireMember(state, name));
     },
     openSession(name) {
-      const pid = newRecordPid(world);
+      const pid = allocateRecordPid(world);
       const member = requireMember(state, name);
       member.host.sessions.push({ pid, app: 'lxc' });
       world.processes.addRecord(member, pid, SESSION_CMDLINE.lxc);
@@ -100,11 +100,11 @@ export function makeStage(world: World, builds: SeriesBuilds): Stage {
   };
 }
 
-/** Every member starts and serves. */
-export function boot(stage: Stage): void {
-  for (const member of stage.world.state.members) {
+/** Starts every member and advances the time until all are online. */
+export function bootCluster(actions: ScenarioActions): void {
+  for (const member of actions.world.state.members) {
     startSockets(member);
-    startUnit(stage.world, member);
+    startUnit(actions.world, member);
   }
-  stage.pass(20);
+  actions.pass(20);
 }

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
-import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
+import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { NOW } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -28,8 +28,12 @@ function open(...names: readonly (keyof typeof CHANNELS)[]): void {
 }
 
 /** What Ada types in Slack, in the channel of that cluster; gives the answers. Incidents opened by it have `incidentId`. */
-async function typeIn(place: keyof typeof CHANNELS, text: string, incidentId?: string): Promise<readonly Rendered[]> {
-  const told: Rendered[] = [];
+async function typeIn(
+  place: keyof typeof CHANNELS,
+  text: string,
+  incidentId?: string,
+): Promise<readonly RenderedMessage[]> {
+  const told: RenderedMessage[] = [];
   const slack: ChatPort = {
     platform: 'slack',
     async post(_address, rendered) {

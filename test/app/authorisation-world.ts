@@ -1,14 +1,14 @@
 /** One attempt by one person under one policy, on a run in a given state: what was answered, and what became of the run. */
 import { COMMANDS } from '../../commands/index.ts';
-import { tokenOf } from '../../src/app/context/action-token.ts';
-import { incidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';
+import { deriveActionToken } from '../../src/app/context/action-token.ts';
+import { deriveIncidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';
 import type { AppDeps } from '../../src/app/context/deps.ts';
-import { documentCommands } from '../../src/app/parser/docs.ts';
+import { buildCommandDocs } from '../../src/app/parser/docs.ts';
 import { createInbound, type HandleInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
-import type { Data } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/domain/json-output.ts';
 import { requireIncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import type { Incident } from '../../src/domain/incident/incident.ts';
-import { principalOf, type Person, type Platform } from '../../src/domain/policy/person.ts';
+import { toPrincipal, type Person, type Platform } from '../../src/domain/policy/person.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
@@ -50,7 +50,7 @@ type ResumeRequest = Parameters<AppDeps['runs']['resume']>[0];
 
 interface Bench {
   readonly store: Store;
-  readonly said: Data[];
+  readonly said: JsonOutput[];
   readonly started: RunId[];
   readonly resumed: ResumeRequest[];
   readonly clock: { now: number };
@@ -84,7 +84,7 @@ export async function attempt({ options, requester, person, stage, body }: Attem
 function createBench(observation: ClusterObservation = OBSERVATION): Bench {
   const store = createMemoryStore();
   const clock = { now: NOW };
-  const said: Data[] = [];
+  const said: JsonOutput[] = [];
   const started: RunId[] = [];
   const resumed: ResumeRequest[] = [];
   let ids = 0;
@@ -139,7 +139,7 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
         tokenKey: KEY,
         codeVersion: '0.1.0',
         localChecks: async () => [],
-        docs: documentCommands(COMMANDS),
+        docs: buildCommandDocs(COMMANDS),
         helpNotes: [],
       };
       return createInbound(deps, COMMANDS);
@@ -196,7 +196,7 @@ const drafts = new Map<string, DraftRun>();
 /** What `recover` itself drafts; planned once, since no cell of the table is about the plan. */
 async function draftOf(requester: Person, options: ClusterOptions, stage: Stage): Promise<DraftRun> {
   const { line, observation } = DRAFTS[stage] ?? { line: 'recover prod', observation: OBSERVATION };
-  const key = `${principalOf(requester)} ${options.approvals?.expiresMs ?? ''} ${line}`;
+  const key = `${toPrincipal(requester)} ${options.approvals?.expiresMs ?? ''} ${line}`;
   const known = drafts.get(key);
   if (known !== undefined) return known;
   const bench = createBench(observation);
@@ -248,7 +248,7 @@ function bodyOf(body: Attempt['body'], run: Run | null, incident: Incident | nul
   if ('line' in body) return lineOf(body.line.replace('INCIDENT', incident?.id ?? ''), run);
   if ('button' in body) return pressOf(body.button, body.words ?? null, run);
   if (incident === null) throw new Error('a button without an incident');
-  return { kind: 'press', token: incidentToken(KEY, incident, body.incidentButton) };
+  return { kind: 'press', token: deriveIncidentToken(KEY, incident, body.incidentButton) };
 }
 
 function lineOf(line: string, run: Run | null): Inbound['body'] {
@@ -259,7 +259,7 @@ function pressOf(kind: ActionRecord['kind'], words: string | null, run: Run | nu
   if (run === null) throw new Error('a button without a run');
   const step = kind.startsWith('resume') ? run.steps[0]! : null;
   const meaning = { kind, run: run.id, step: step?.id ?? null, member: step?.member ?? null };
-  return { kind: 'press', token: tokenOf(KEY, meaning), text: words };
+  return { kind: 'press', token: deriveActionToken(KEY, meaning), text: words };
 }
 
 const LETTERS: Readonly<Record<string, string>> = {

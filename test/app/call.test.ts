@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createCall, type Call } from '../../src/app/context/command-context.ts';
-import type { Delivery } from '../../src/ports/chat.ts';
+import { createCommandContext, type CommandContext } from '../../src/app/context/command-context.ts';
+import type { DeliveryResult } from '../../src/ports/chat.ts';
 import { aPerson } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { createWorld, type World } from './world.ts';
 
-const LATER: Delivery = { kind: 'retry', afterMs: 1_000, reason: 'rate limited' };
-const THERE: Delivery = { kind: 'delivered', externalId: 'm1' };
+const LATER: DeliveryResult = { kind: 'retry', afterMs: 1_000, reason: 'rate limited' };
+const THERE: DeliveryResult = { kind: 'delivered', externalId: 'm1' };
 const ANSWER = { message: { summary: 'pong', tone: 'info', blocks: [], actions: [] }, data: null } as const;
 
 let world: World;
@@ -19,12 +19,12 @@ afterEach(() => world.close());
 
 /** A chat that answers so, one after the other, and then always as at last; time passes by sleeping alone. */
 function callOver(
-  answers: readonly Delivery[],
+  answers: readonly DeliveryResult[],
   detached = new AbortController().signal,
-): Call & { asked: () => number } {
+): CommandContext & { asked: () => number } {
   let now = 0;
   let asked = 0;
-  const next = async (): Promise<Delivery> => answers[Math.min(asked++, answers.length - 1)] ?? THERE;
+  const next = async (): Promise<DeliveryResult> => answers[Math.min(asked++, answers.length - 1)] ?? THERE;
   const deps = {
     ...world.deps,
     chats: new Map([['console', { platform: 'console', post: next, edit: next }]] as const),
@@ -37,13 +37,19 @@ function callOver(
     },
   };
   const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
-  const call = createCall({ deps, person: aPerson('console:alice'), address, detached, handles: () => undefined });
+  const call = createCommandContext({
+    deps,
+    person: aPerson('console:alice'),
+    address,
+    detached,
+    trackRun: () => undefined,
+  });
   return { ...call, asked: () => asked };
 }
 
 describe('an answer', () => {
   test('is posted once the platform takes it again', async () => {
-    const call = callOver([...Array<Delivery>(9).fill(LATER), THERE]);
+    const call = callOver([...Array<DeliveryResult>(9).fill(LATER), THERE]);
     expect(await call.post(ANSWER)).toBe('m1');
     expect(call.asked()).toBe(10);
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { calledToApprove, calledToIncident } from '../../src/app/run/mentions.ts';
+import { getApproverMentions, getIncidentMentions } from '../../src/app/run/mentions.ts';
 import { goodYaml, requireConfig } from '../config/support.ts';
 
 const cluster = {
@@ -8,24 +8,27 @@ const cluster = {
 };
 
 test('an incident calls whom the configuration names, and nobody without it', () => {
-  expect(calledToIncident(cluster)).toEqual(['slack:group:S1']);
-  expect(calledToIncident({})).toEqual([]);
-  expect(calledToIncident(undefined)).toEqual([]);
+  expect(getIncidentMentions(cluster)).toEqual(['slack:group:S1']);
+  expect(getIncidentMentions({})).toEqual([]);
+  expect(getIncidentMentions(undefined)).toEqual([]);
 });
 
 test('a plan calls its approvers, but not who asked for it, nor everybody, nor a name on the console', () => {
   const approvers = ['*', 'console:bob', 'slack:U1', 'discord:1', 'slack:U2', 'discord:role:7'];
-  expect(calledToApprove(cluster, { requestedBy: 'slack:U1' }, { approvers })).toEqual(['slack:U2', 'discord:role:7']);
+  expect(getApproverMentions(cluster, { requestedBy: 'slack:U1' }, { approvers })).toEqual([
+    'slack:U2',
+    'discord:role:7',
+  ]);
 });
 
 test('a long list of names calls the first ten', () => {
   const approvers = Array.from({ length: 40 }, (_, n) => `slack:U${n}`);
-  expect(calledToApprove(cluster, { requestedBy: 'console:ada' }, { approvers })).toHaveLength(10);
+  expect(getApproverMentions(cluster, { requestedBy: 'console:ada' }, { approvers })).toHaveLength(10);
 });
 
 test('the limit applies to each platform by itself, and the configuration warns about the rest', () => {
   const notify = [...Array.from({ length: 11 }, (_, n) => `slack:U0000000${n}`), 'discord:role:123456789012345678'];
-  expect(calledToIncident({ notify })).toEqual([...notify.slice(0, 10), notify[11]]);
+  expect(getIncidentMentions({ notify })).toEqual([...notify.slice(0, 10), notify[11]]);
   const { warnings } = requireConfig({ yaml: `${goodYaml()}    notify: [${notify.join(', ')}]\n` });
   expect(warnings.filter(({ where }) => where.endsWith('notify'))).toMatchObject([
     { text: expect.stringContaining(notify[10]) },

@@ -1,30 +1,30 @@
 /** Which revision an upgrade leads to, out of what members, store and channels say. */
 import { describe, expect, test } from 'vitest';
-import { chooseTarget, type Known } from '../../src/app/upgrade/choose-revision.ts';
+import { chooseTarget, type UpgradeCandidates } from '../../src/app/upgrade/choose-revision.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
-import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
-import { noTargetNext, noTargetWords } from '../../src/messages/answers/upgrade.ts';
-import { phraseText } from '../../src/domain/common/rich-text.ts';
+import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
+import { formatUpgradeTargetHint, formatUpgradeTargetError } from '../../src/messages/answers/upgrade.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { chooseTracking } from '../../src/app/upgrade/choose-channel.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 
 const PROD = requireClusterName('prod');
 const AMD = 'x86_64';
 const ARM = 'aarch64';
-const UP: OfferAnswer = { kind: 'up-to-date' };
+const UP: UpdateCheckResult = { kind: 'up-to-date' };
 
-function offer(revision: string, version = '5.21.4-aee7e08'): OfferAnswer {
+function offer(revision: string, version = '5.21.4-aee7e08'): UpdateCheckResult {
   return { kind: 'offered', revision, version };
 }
 
 interface Spec {
   readonly revision?: string;
   readonly architecture?: string;
-  readonly offer?: OfferAnswer;
+  readonly offer?: UpdateCheckResult;
   readonly tracking?: string;
 }
 
-function knownOf(members: readonly Spec[], more: Partial<Known> = {}) {
+function knownOf(members: readonly Spec[], more: Partial<UpgradeCandidates> = {}) {
   const named = members.map((spec, index) => ({ ...spec, member: requireMemberName(`m${index + 1}`) }));
   return {
     members: named.map(({ member, revision = '32455', architecture = AMD, tracking = '5.21/stable' }) => {
@@ -38,10 +38,10 @@ function knownOf(members: readonly Spec[], more: Partial<Known> = {}) {
   };
 }
 
-function choose(members: readonly Spec[], more: Partial<Known> = {}) {
+function choose(members: readonly Spec[], more: Partial<UpgradeCandidates> = {}) {
   const answer = chooseTarget(knownOf(members, more));
   if (!answer.ok)
-    return `${answer.error.of}: ${noTargetWords(answer.error)} ${phraseText(noTargetNext(PROD, answer.error))}`;
+    return `${answer.error.of}: ${formatUpgradeTargetError(answer.error)} ${richTextToString(formatUpgradeTargetHint(PROD, answer.error))}`;
   const { to, revisions } = answer.value;
   return { to, revisions: [...revisions.values()] };
 }

@@ -1,19 +1,19 @@
 /** What a platform is told: choices for half-typed parameters, and a person's own page; nothing that the person may not view. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
-import { createSurface } from '../../src/app/inbound/create-chat-api.ts';
-import type { Surface } from '../../src/app/inbound/chat-api.ts';
+import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
+import type { ChatApi } from '../../src/app/inbound/chat-api.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;
-let surface: Surface;
+let surface: ChatApi;
 
 beforeEach(async () => {
   const hidden = { ...aCluster({ roles: { viewers: [], operators: [], approvers: [] } }), name: 'secret' as never };
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster(), hidden] });
-  surface = createSurface(world.deps, COMMANDS, () => Promise.reject(new Error('not here')));
+  surface = createChatApi(world.deps, COMMANDS, () => Promise.reject(new Error('not here')));
   await world.type('alice', 'recover prod');
 });
 afterEach(() => world.close());

@@ -1,14 +1,14 @@
 /** What doctor says of a member that Lockstep can't read: the gates that it passed, the one where it stopped, and what to do. */
 import { describe, expect, test } from 'vitest';
-import { examine } from '../../src/app/status/doctor.ts';
-import type { Reach } from '../../src/domain/observation/observation.ts';
+import { runDoctorChecks } from '../../src/app/status/doctor.ts';
+import type { Reachability } from '../../src/domain/observation/observation.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 
-async function checksOfM2(reach: Reach): Promise<readonly string[]> {
+async function checksOfM2(reach: Reachability): Promise<readonly string[]> {
   const observation = observationOf({ members: three({}, { m2: { reach } }) });
   const prober = { probe: () => Promise.resolve(observation) };
-  const { checks } = await examine({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+  const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
   return checks.filter(({ target }) => target.endsWith('/m2')).map(({ id, state }) => `${id} ${state}`);
 }
 
@@ -30,7 +30,7 @@ describe('the commands that a member needs', () => {
   const lookedAt = async (facts: { readonly lacks: readonly string[] | null }) => {
     const observation = observationOf({ members: three({}, { m2: { facts } }) });
     const prober = { probe: () => Promise.resolve(observation) };
-    const { checks } = await examine({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+    const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
     return checks.filter(({ id, target }) => id === 'commands' && target.endsWith('/m2'));
   };
 
@@ -66,7 +66,7 @@ describe('the snap store', () => {
   ])('closed: %o', async (storeClosed, next) => {
     const observation = observationOf({ members: three({}, { m2: { facts: { storeClosed } } }) });
     const prober = { probe: () => Promise.resolve(observation) };
-    const { checks } = await examine({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+    const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
     expect(checks.filter(({ id }) => id === 'store')).toMatchObject(
       next === null ? [] : [{ target: 'prod/m2', state: 'warn', next: expect.stringContaining(next) }],
     );

@@ -1,6 +1,6 @@
 /** What is counted of a look and of a step. */
 import { afterEach, expect, test } from 'vitest';
-import { lookFigures, stepFigures } from '../../src/app/status/figures.ts';
+import { toProbeSample, toStepSample } from '../../src/app/status/figures.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { observationOf } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
@@ -18,7 +18,7 @@ afterEach(async () => {
 
 function figuresOf(spec) {
   const observation = observationOf(spec);
-  return lookFigures(observation, diagnose(observation, RELEASES));
+  return toProbeSample(observation, diagnose(observation, RELEASES));
 }
 
 test('a cluster is in step when every member serves and nothing is found that puts it out', () => {
@@ -36,7 +36,7 @@ test('a look that somebody asks for is counted', async () => {
   const looks = [];
   const world = createWorld({ observation: observationOf(HEALTHY) });
   worlds.push(world);
-  Object.assign(world.deps, { metrics: { looked: (look) => looks.push(look), stepped: () => undefined } });
+  Object.assign(world.deps, { metrics: { recordProbe: (look) => looks.push(look), recordStep: () => undefined } });
   await world.type('alice', 'status prod');
   expect(looks.map(({ cluster, members }) => [cluster, members.length])).toEqual([['prod', 3]]);
 });
@@ -45,7 +45,7 @@ test('a step counts with its kind and the time that it took, and a person’s wo
   const step = { id: '2-back-up', member: 'm1', state: 'done', startedAt: 1000, endedAt: 4000 };
   const run = { steps: [{ ...step, member: 'm2', endedAt: null }, step] };
   const change = { step: '2-back-up', member: 'm1' };
-  expect(stepFigures(run, change)).toEqual({ kind: 'back-up', state: 'done', tookMs: 3000 });
-  expect(stepFigures(run, { ...change, member: 'm2' })).toBeNull();
-  expect(stepFigures(run, { ...change, takenBy: 'bob' })).toBeNull();
+  expect(toStepSample(run, change)).toEqual({ kind: 'back-up', state: 'done', tookMs: 3000 });
+  expect(toStepSample(run, { ...change, member: 'm2' })).toBeNull();
+  expect(toStepSample(run, { ...change, takenBy: 'bob' })).toBeNull();
 });

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
+import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
 import { createWorld, type World } from './world.ts';
@@ -12,7 +12,7 @@ afterEach(() => world.close());
 /** The same Lockstep with a Slack that only remembers. */
 function setUp() {
   world = createWorld({ observation: observationOf({ members: three({ build: '5.21.2' }) }), clusters: [aCluster()] });
-  const said: { readonly to: string | null; readonly rendered: Rendered }[] = [];
+  const said: { readonly to: string | null; readonly rendered: RenderedMessage }[] = [];
   const slack: ChatPort = {
     ...world.deps.chats.get('console')!,
     platform: 'slack',

@@ -5,7 +5,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import { parseLine, type ParsedLine } from '../../src/app/parser/parse.ts';
 import { MAX_LINE } from '../../src/app/parser/tokenize.ts';
 import type { Problem } from '../../src/domain/common/problem.ts';
-import { bare, phraseText } from '../../src/domain/common/rich-text.ts';
+import { unprefixedCommand, richTextToString } from '../../src/domain/common/rich-text.ts';
 
 const CLUSTERS = ['prod', 'lab-2'];
 
@@ -187,7 +187,7 @@ describe('a line that is refused', () => {
 
   test('it says what was probably meant', () => {
     expect(refuse('statsu')).toMatchObject({
-      next: bare('status'),
+      next: unprefixedCommand('status'),
       text: expect.stringContaining('Did you mean status?'),
     });
     expect(refuse('status prdo').text).toContain('Did you mean prod?');
@@ -198,7 +198,7 @@ describe('a line that is refused', () => {
   test('what it offers names a cluster that is there', () => {
     const missing = (line: string) => {
       const parsed = parseLine(line, COMMANDS, ['lab-2', 'lab-3']);
-      return parsed.ok ? null : phraseText(parsed.error.next);
+      return parsed.ok ? null : richTextToString(parsed.error.next);
     };
     expect(missing('recover')).toBe('recover lab-2');
     expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
@@ -253,7 +253,7 @@ describe('any line at all', () => {
           expect(Object.keys(parsed.value.values).sort()).toEqual(Object.keys(parsed.value.command.params).sort());
         } else {
           expect(parsed.error.text).not.toBe('');
-          expect(phraseText(parsed.error.next)).not.toBe('');
+          expect(richTextToString(parsed.error.next)).not.toBe('');
         }
       }),
       { numRuns: 2000 },
@@ -276,7 +276,7 @@ describe('a question decides nothing', () => {
     ['incident resolve i4k2x9a?', 'incident resolve i4k2x9a'],
   ])('%s names the command to type', (line, command) => {
     const problem = refuse(line);
-    expect([problem.code, phraseText(problem.next)]).toEqual(['bad-argument', command]);
+    expect([problem.code, richTextToString(problem.next)]).toEqual(['bad-argument', command]);
   });
 
   test.each([

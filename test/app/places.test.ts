@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import type { Address, ChatPort, Rendered } from '../../src/ports/chat.ts';
+import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
@@ -11,7 +11,7 @@ const HOME = { slack: 'C0HOME', discord: '111' };
 const REFUSED = 'The bot is not in the channel. Invite it there: /invite @lockstep';
 
 let world: World;
-let told: { readonly address: Address; readonly rendered: Rendered }[];
+let told: { readonly address: Address; readonly rendered: RenderedMessage }[];
 
 beforeEach(() => {
   const roles = { operators: ['slack:ADA'], approvers: ['slack:BEN'] };

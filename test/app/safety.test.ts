@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { vouchedFor } from '../../src/domain/run/manual-override.ts';
-import { identityOf } from '../../src/domain/policy/policy.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { listManualOverrides } from '../../src/domain/run/manual-override.ts';
+import { getCanonicalPrincipal } from '../../src/domain/policy/policy.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Address, ChatPort } from '../../src/ports/chat.ts';
 import { createSystem, type Disk } from '../engine/model/system.ts';
@@ -60,11 +60,11 @@ test(
             await system.settle();
           }
           for (const run of await disk.store.listRuns({})) {
-            const others = run.approvals.filter(({ by }) => identityOf(ALONE, by) !== 'console:alice');
+            const others = run.approvals.filter(({ by }) => getCanonicalPrincipal(ALONE, by) !== 'console:alice');
             if (others.length === 0) expect(run.startedAt).toBeNull();
             if (run.state !== 'succeeded') continue;
             ended += 1;
-            expect(vouchedFor(VERBS, run)).toEqual([]);
+            expect(listManualOverrides(STEP_TYPES, run)).toEqual([]);
           }
           expect(await disk.store.listRuns({ states: ['accepted'] })).toEqual([]);
         } finally {

@@ -1,6 +1,6 @@
 /** Approvals whose givers are no approvers any more: at the next decision, on the card, and by what the platform says now. */
 import { afterEach, expect, test } from 'vitest';
-import { checkApprovals, giverMeta } from '../../src/app/run/approvers.ts';
+import { checkApprovals, buildApproverMeta } from '../../src/app/run/approvers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -93,7 +93,7 @@ test('an old approval by group membership starts no run while the chat platform 
   await draft();
   const { id } = await run();
   const record = { by: 'discord:7', describedAs: 'Ben', at: world.clock.now, decision: 'approve', reason: null };
-  const meta = giverMeta(await run(), record.by, aPerson('discord:7', ['discord:role:42']));
+  const meta = buildApproverMeta(await run(), record.by, aPerson('discord:7', ['discord:role:42']));
   await world.store.decide({ run: id, record, required: 1, entries: [], tokenHash: null, meta });
   const deps = {
     store: world.store,

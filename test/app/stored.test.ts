@@ -1,7 +1,7 @@
 /** What is kept as JSON beside a run comes back whole. Damage is passed over where it only informs, and stops what rests on it. */
 import { expect, test } from 'vitest';
 import { findRecommendation } from '../../src/app/run/recommendation.ts';
-import { findStart } from '../../src/engine/admission/start-record.ts';
+import { loadRunStart } from '../../src/engine/admission/start-record.ts';
 
 const holding = (text) => ({ getMeta: async () => text });
 const baseline = {
@@ -17,13 +17,13 @@ const baseline = {
 const START = JSON.stringify({ baseline, heartbeats: { m1: 1 }, pids: { m1: null } });
 
 test('the start of a run comes back as it was', async () => {
-  expect(await findStart(holding(START), { id: 'r1' })).toEqual(JSON.parse(START));
+  expect(await loadRunStart(holding(START), { id: 'r1' })).toEqual(JSON.parse(START));
 });
 
 test.each([START.slice(0, -1), START.replace('387', '"387"'), START.replace('"instances"', '"x"')])(
   'no end is judged against a damaged start (%#)',
   async (text) => {
-    await expect(findStart(holding(text), { id: 'r1' })).rejects.toThrow('the start of r1 is damaged');
+    await expect(loadRunStart(holding(text), { id: 'r1' })).rejects.toThrow('the start of r1 is damaged');
   },
 );
 

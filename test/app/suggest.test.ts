@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { suggest } from '../../src/app/parser/suggest.ts';
-import { unknownCommand } from '../../src/app/parser/unknown-command.ts';
+import { unknownCommandProblem } from '../../src/app/parser/unknown-command.ts';
 import { editDistance } from '../../src/domain/common/edit-distance.ts';
-import { bare } from '../../src/domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 
 describe('distance', () => {
   test.each([
@@ -38,11 +38,14 @@ describe('a word that names no command', () => {
     ['statsu', 'status'],
     ['thanks', 'help'],
   ])('%j leads to %s', (word, next) => {
-    expect(unknownCommand(word, COMMANDS)).toMatchObject({ code: 'unknown-command', next: bare(next) });
+    expect(unknownCommandProblem(word, COMMANDS)).toMatchObject({
+      code: 'unknown-command',
+      next: unprefixedCommand(next),
+    });
   });
 
   test('is meant by one command alone, and is none', () => {
-    const words = COMMANDS.flatMap(({ meantBy }) => meantBy ?? []);
+    const words = COMMANDS.flatMap(({ suggestFor }) => suggestFor ?? []);
     expect(new Set(words).size).toBe(words.length);
     expect(words.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
   });

@@ -1,7 +1,7 @@
 /** Taking a cluster over from an installation of Lockstep whose host is gone: the refusal that names the way, the card, who may approve. */
 import { afterEach, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { patchMark } from '../../src/domain/common/ids.ts';
+import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { THEIR_MARKER } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
@@ -18,7 +18,7 @@ function held(): ClusterObservation {
     members: observation.members.map((member, index) => {
       const { facts } = member;
       if (facts === null || facts.leftovers === null) throw new Error('no facts');
-      const file = `${patchMark(THEIR_MARKER.run as never)}\nUPDATE nodes SET api_extensions=387;\n`;
+      const file = `${buildPatchHeader(THEIR_MARKER.run as never)}\nUPDATE nodes SET api_extensions=387;\n`;
       const leftovers = index === 0 ? { ...facts.leftovers, patchGlobal: file } : facts.leftovers;
       return { ...member, facts: { ...facts, marker: THEIR_MARKER, leftovers } };
     }),
@@ -29,10 +29,10 @@ function open(observation = held()): void {
   const clusters = [aCluster({ approvals: { breakGlass: ['console:carol'] } })];
   world = createWorld({ observation, clusters });
   const trace = { since: Date.UTC(2026, 10, 23, 9), planned: 'stop-patch-start', healingS: 300, found: ['backup'] };
-  const markers = {
-    traces: async () => world.observation.members.map(({ member }) => ({ ...trace, member })),
+  const lockHolders = {
+    readArtifacts: async () => world.observation.members.map(({ member }) => ({ ...trace, member })),
   };
-  Object.assign(world.deps, { markers });
+  Object.assign(world.deps, { lockHolders });
 }
 
 test('the refusal of a held cluster names the file, and the way to take over', async () => {

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { createPicture } from '../../src/adapters/image/resvg.ts';
+import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { err } from '../../src/domain/common/result.ts';
-import type { Picture } from '../../src/ports/image.ts';
+import type { ImageRenderer } from '../../src/ports/image.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type Line, type World } from './world.ts';
@@ -12,7 +12,7 @@ import { createWorld, only, type Line, type World } from './world.ts';
 let world: World;
 afterEach(() => world.close());
 
-async function open(picture: Picture = createPicture()): Promise<void> {
+async function open(picture: ImageRenderer = createImageRenderer()): Promise<void> {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()], picture });
   await world.type('alice', 'status prod', 'incident open prod "no member answers"', 'incident note prod "=1+1 | <b>"');
 }

@@ -1,9 +1,9 @@
 /** `upgrade`: which revision is meant, laid ready on every member with one card, then a plan; and what was staged goes again. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { keepStaged, tidyStaged, whileStaging } from '../../src/app/staging/cleanup.ts';
+import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staging/cleanup.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
-import type { ChannelHead, Staging } from '../../src/domain/observation/staging.ts';
+import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
+import type { ChannelHead, StagingStatus } from '../../src/domain/observation/staging.ts';
 import { BUILDS } from '../support/builds.ts';
 import { aCluster } from '../support/cluster.ts';
 import { observationOf, three } from '../support/observation.ts';
@@ -14,10 +14,10 @@ let world: World;
 /** `m1:32455`, in order. */
 let staged: string[];
 let removed: number;
-let offers: Record<string, OfferAnswer>;
+let offers: Record<string, UpdateCheckResult>;
 let heads: ChannelHead[];
 /** What becomes of it on a member. */
-let stage: (member: string) => Staging;
+let stage: (member: string) => StagingStatus;
 let isGone: boolean;
 let downloading: (aborted: AbortSignal) => Promise<unknown>;
 
@@ -97,8 +97,8 @@ describe('what was staged goes', () => {
   test.each(['reject', 'abort'])('after %s', async (act) => {
     await world.type('alice', 'upgrade prod');
     await world.type(act === 'reject' ? 'bob' : 'alice', act);
-    await tidyStaged(world.deps);
-    await tidyStaged(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(1);
   });
 
@@ -116,13 +116,13 @@ describe('what was staged goes', () => {
     await world.type('alice', 'upgrade prod');
     isGone = false;
     await world.type('bob', 'reject');
-    await tidyStaged(world.deps);
-    await tidyStaged(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(1);
     world.clock.now += 11 * 60_000;
     isGone = true;
-    await tidyStaged(world.deps);
-    await tidyStaged(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(2);
   });
 });
@@ -143,7 +143,7 @@ test('a member that can’t take it is named with what to do; the others keep th
   expect(refusal.next).toContain('Make room on m2');
   expect([removed, await world.store.listRuns({})]).toEqual([0, []]);
   world.clock.now += 31 * 60_000;
-  await tidyStaged(world.deps);
+  await cleanUpStagedFiles(world.deps);
   expect(removed).toBe(1);
 });
 
@@ -181,17 +181,17 @@ test('staging waits for a clean-up that is under way, and is not cleaned up itse
     return [];
   };
   const deps = { ...world.deps, stager: { unstage } };
-  await keepStaged(world.store, 'prod', 0);
+  await retainStagedFiles(world.store, 'prod', 0);
   await Promise.all([
-    tidyStaged(deps),
+    cleanUpStagedFiles(deps),
     whileStaging(deps, 'prod', async () => {
-      await tidyStaged(deps);
+      await cleanUpStagedFiles(deps);
       order.push('staged');
     }),
   ]);
   expect(order).toEqual(['unstaged', 'staged']);
   // The staged files are still on record, so they are removed when no plan needs them.
-  await tidyStaged(deps);
+  await cleanUpStagedFiles(deps);
   expect(order).toEqual(['unstaged', 'staged', 'unstaged']);
 });
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createPresent } from '../../src/app/run/present.ts';
-import { watchApprovals } from '../../src/app/run/waiting.ts';
+import { createCardRenderer } from '../../src/app/run/present.ts';
+import { processPendingApprovals } from '../../src/app/run/waiting.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
@@ -17,7 +17,7 @@ afterEach(() => world.close());
 
 async function passes(minutes: number) {
   world.clock.now += minutes * MINUTE;
-  await watchApprovals(world.deps);
+  await processPendingApprovals(world.deps);
   return (await world.store.listTimeline({})).filter(({ actor }) => actor === 'lockstep').map(({ text }) => text);
 }
 
@@ -34,7 +34,7 @@ test('approvers are reminded once, when half of the time is over, and told when 
 test('the reminder calls those who may approve, and nobody once that is decided', async () => {
   await passes(8);
   const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
-  const present = createPresent(world.deps);
+  const present = createCardRenderer(world.deps);
   const subject = { kind: 'timeline-entry', sequence } as const;
   expect((await present.render(subject))?.calls).toEqual(['slack:U2']);
   await world.type('bob', 'reject');

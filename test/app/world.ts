@@ -8,16 +8,16 @@ import { createConsoleChat } from '../../src/adapters/console/chat.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createSession, type ConsoleSession } from '../../src/adapters/console/session.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
-import type { AppDeps, DoctorCheck, Runs } from '../../src/app/context/deps.ts';
-import { documentCommands } from '../../src/app/parser/docs.ts';
+import type { AppDeps, DoctorCheck, RunControl } from '../../src/app/context/deps.ts';
+import { buildCommandDocs } from '../../src/app/parser/docs.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { RETRY_PAUSE_MS } from '../../src/app/status/probe-cluster.ts';
-import { createPresent } from '../../src/app/run/present.ts';
+import { createCardRenderer } from '../../src/app/run/present.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
-import type { Data } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/domain/json-output.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { Picture } from '../../src/ports/image.ts';
+import type { ImageRenderer } from '../../src/ports/image.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids, Log } from '../../src/ports/system.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
@@ -36,7 +36,7 @@ export interface Line {
     readonly summary: string;
     readonly actions: readonly { readonly label: string; readonly n: number }[];
   };
-  readonly data: Data | null;
+  readonly data: JsonOutput | null;
 }
 
 export interface World {
@@ -67,7 +67,7 @@ export interface WorldOptions {
   readonly store?: (store: SqliteStore) => Store;
   /** Text instead of JSON lines goes here. */
   readonly text?: (printed: string) => void;
-  readonly picture?: Picture;
+  readonly picture?: ImageRenderer;
   /** What the store has, and who lays it ready; nobody unless said. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
 }
@@ -126,10 +126,10 @@ export function createWorld(options: WorldOptions): World {
     ...options.staging,
     ...(options.picture === undefined ? {} : { picture: options.picture }),
     localChecks: () => Promise.resolve(options.checks ?? []),
-    docs: documentCommands(COMMANDS),
+    docs: buildCommandDocs(COMMANDS),
     helpNotes: [],
   };
-  const present = createPresent(deps);
+  const present = createCardRenderer(deps);
   const session = createSession({
     backend: {
       handle: createInbound(deps, COMMANDS),
@@ -171,7 +171,7 @@ export function createWorld(options: WorldOptions): World {
   return world;
 }
 
-function fakeRuns(world: () => World): Runs {
+function fakeRuns(world: () => World): RunControl {
   return {
     begin: (run) => {
       world().started.push(run);
@@ -214,13 +214,13 @@ function silentLog(errors: unknown[]): Log {
 }
 
 /** The data of those lines that carry any, in order. */
-export function dataOf(lines: readonly Line[]): readonly Data[] {
+export function dataOf(lines: readonly Line[]): readonly JsonOutput[] {
   return lines.flatMap((line) => (line.data === null ? [] : [line.data]));
 }
 
 /** The only data of that kind. */
-export function only<K extends Data['kind']>(lines: readonly Line[], kind: K): Extract<Data, { kind: K }> {
-  const found = dataOf(lines).filter((data): data is Extract<Data, { kind: K }> => data.kind === kind);
+export function only<K extends JsonOutput['kind']>(lines: readonly Line[], kind: K): Extract<JsonOutput, { kind: K }> {
+  const found = dataOf(lines).filter((data): data is Extract<JsonOutput, { kind: K }> => data.kind === kind);
   if (found.length !== 1 || found[0] === undefined) {
     throw new Error(
       `${found.length} × ${kind} in ${JSON.stringify(lines.map((line) => line.data?.kind ?? line.message.summary))}`,

@@ -2,10 +2,10 @@
  * What it takes to render a timeline of 10,000 entries, per format: at most a second each. And how long a record of 100,000 keeps
  * everybody else waiting while somebody asks for it in a chat: at most 200 ms at a time.
  */
-import { createPicture } from '../../src/adapters/image/resvg.ts';
+import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
-import { createSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
-import { reportSvg } from '../../src/report/svg/picture.ts';
+import { createReportSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
+import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { createWorld } from '../app/world.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
 import { createAsker } from '../support/chat-asker.ts';
@@ -21,8 +21,8 @@ export async function benchReport(): Promise<boolean> {
   const sample = sampleSubject(Math.ceil(ENTRIES / 20));
   const entries = sample.entries.map(({ entry }) => entry);
   const input = { ...sample, entries, states: [] };
-  const picture = createPicture();
-  await picture.png(reportSvg(sampleSubject(), 'light'));
+  const picture = createImageRenderer();
+  await picture.png(renderSvgReport(sampleSubject(), 'light'));
   print(`${entries.length} entries, ${ROUNDS} rounds after one that is not counted; at most ${LIMIT_MS} ms each`);
   let met = true;
   for (const format of REPORT_FORMATS) {
@@ -30,7 +30,7 @@ export async function benchReport(): Promise<boolean> {
     let size = 0;
     for (let round = 0; round <= ROUNDS; round += 1) {
       const began = performance.now();
-      size = await render(createSubject(input), format, picture);
+      size = await render(createReportSubject(input), format, picture);
       if (round > 0) ms.push(performance.now() - began);
     }
     const fits = median(ms) <= LIMIT_MS;
@@ -46,7 +46,7 @@ const WAIT_LIMIT_MS = 200;
 
 /** The longest time in which the process did nothing else. */
 async function benchWaiting(): Promise<boolean> {
-  const world = createWorld({ observation: downgradedAll(), picture: createPicture() });
+  const world = createWorld({ observation: downgradedAll(), picture: createImageRenderer() });
   try {
     for (let done = 0; done < LONG; done += BATCH) {
       const entries = Array.from({ length: BATCH }, (_, at) =>
@@ -91,10 +91,10 @@ async function longestWait(work: () => Promise<unknown>): Promise<number> {
 async function render(
   subject: ReportSubject,
   format: ReportFormat,
-  picture: ReturnType<typeof createPicture>,
+  picture: ReturnType<typeof createImageRenderer>,
 ): Promise<number> {
   if (format !== 'png') return Buffer.byteLength(renderReport(subject, format));
-  const drawn = await picture.png(reportSvg(subject, 'light', 'bare'));
+  const drawn = await picture.png(renderSvgReport(subject, 'light', 'bare'));
   if (!drawn.ok) throw new Error(drawn.error);
   return drawn.value.byteLength;
 }

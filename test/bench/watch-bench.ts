@@ -127,7 +127,7 @@ async function measure(
       chats: new Map([['slack', { platform: 'slack', post: delivered, edit: delivered }]]),
     },
     {
-      onLook({ name }, lateMs) {
+      onProbe({ name }, lateMs) {
         const now = clock.monotonicMs();
         oldest = Math.max(oldest, now - (lookedAt.get(name) ?? now));
         if (lookedAt.has(name)) again.add(name);

@@ -8,18 +8,18 @@ import { parseLine } from '../../src/app/parser/parse.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
-import { causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
-import { plannedInWords } from '../../src/messages/planned.ts';
-import { planWords } from '../../src/messages/plans/index.ts';
-import { stageTitle } from '../../src/messages/plans/stages.ts';
-import { evidenceWords } from '../../src/messages/evidence.ts';
+import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
+import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatPlan } from '../../src/messages/plans/index.ts';
+import { formatStageTitle } from '../../src/messages/plans/stages.ts';
+import { formatEvidence } from '../../src/messages/evidence.ts';
 import { aCluster } from '../support/cluster.ts';
-import { phraseText } from '../../src/domain/common/rich-text.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
@@ -71,27 +71,27 @@ function replayObservation(observation) {
       confirmStop: null,
       run: RUN,
     },
-    VERBS,
+    STEP_TYPES,
   );
-  const planned = plannedInWords(answer);
+  const planned = formatPlannerResult(answer);
   return {
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
       severity: finding.severity,
       members: finding.members,
-      title: titleOf(finding),
-      cause: causeOf(finding),
-      next: nextOf(finding),
-      evidence: finding.evidence.map((one) => `${one.member}: ${evidenceWords(one)}`),
+      title: formatFindingTitle(finding),
+      cause: formatFindingCause(finding),
+      next: formatRemediationText(finding),
+      evidence: finding.evidence.map((one) => `${one.member}: ${formatEvidence(one)}`),
     })),
     planned:
       planned.kind === 'plan'
         ? {
             strategy: planned.plan.strategy,
-            steps: planned.plan.stages.map((stage) => stageTitle(planned.plan, stage)),
-            warnings: planWords(planned.plan).warnings,
+            steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage)),
+            warnings: formatPlan(planned.plan).warnings,
           }
-        : { refusal: planned.refusal.reasons, next: phraseText(planned.refusal.next) },
+        : { refusal: planned.refusal.reasons, next: richTextToString(planned.refusal.next) },
   };
 }
 

@@ -1,18 +1,28 @@
 /** On a card the commands that Lockstep advises stand out, and nothing else does. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { phraseParts } from '../../src/chat/build.ts';
+import { richTextParts } from '../../src/chat/build.ts';
 import { problemData, problemMessage } from '../../src/chat/views/answers.ts';
 import { entryMessage } from '../../src/chat/views/timeline.ts';
-import { bare, lxd, phrase, phraseText, startOf } from '../../src/domain/common/rich-text.ts';
-import { refusalNext } from '../../src/messages/acts.ts';
-import { cardWords } from '../../src/messages/runs/run.ts';
+import {
+  unprefixedCommand,
+  lxdCommand,
+  richText,
+  richTextToString,
+  truncateRichText,
+} from '../../src/domain/common/rich-text.ts';
+import { formatRefusalNextStep } from '../../src/messages/acts.ts';
+import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
 const entry = (more) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...more }).blocks[0].parts;
 
 test('a card shows both kinds of command alike; the JSON line has each as it always had', () => {
-  const problem = { code: 'empty', text: 'No.', next: phrase`${bare('help')}, or ${lxd('status prod')}.` };
+  const problem = {
+    code: 'empty',
+    text: 'No.',
+    next: richText`${unprefixedCommand('help')}, or ${lxdCommand('status prod')}.`,
+  };
   expect(commandsIn(problemMessage(problem).blocks[1].parts)).toEqual(['/lxd help', '/lxd status prod']);
   expect(problemData(problem).next).toBe('help, or /lxd status prod.');
 });
@@ -20,7 +30,9 @@ test('a card shows both kinds of command alike; the JSON line has each as it alw
 test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
   'of the way %s one copies the command alone',
   (of) => {
-    expect(commandsIn(phraseParts(refusalNext({ of }, lxd('explain prod'))))).toEqual(['/lxd explain prod']);
+    expect(commandsIn(richTextParts(formatRefusalNextStep({ of }, lxdCommand('explain prod'))))).toEqual([
+      '/lxd explain prod',
+    ]);
   },
 );
 
@@ -28,11 +40,11 @@ test('whatever a member or a person wrote stays text', () => {
   const bits = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
   fc.assert(
     fc.property(fc.string({ unit: bits }), (text) => {
-      const told = cardWords([
+      const told = formatRunEventsForCard([
         { code: 'not-marked', member: 'm1', why: text },
         { code: 'draft-again', cluster: 'prod' },
       ]);
-      expect(commandsIn(phraseParts(told))).toEqual(['/lxd recover prod']);
+      expect(commandsIn(richTextParts(told))).toEqual(['/lxd recover prod']);
       expect(commandsIn(entry({ kind: 'note', text }))).toEqual([]);
       const says = [{ code: 'trouble', advises: 'explain prod' }];
       expect(commandsIn(entry({ kind: 'watch-said', text: `${text}: explain prod`, says }))).toEqual([
@@ -43,9 +55,9 @@ test('whatever a member or a person wrote stays text', () => {
 });
 
 test('where words are cut, a command is whole or gone', () => {
-  const words = phrase`Look. Then ${lxd('recover prod --dry-run')}.`;
-  expect(phraseText(startOf(words, 5))).toBe('Look.');
-  expect(phraseText(startOf(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
+  const words = richText`Look. Then ${lxdCommand('recover prod --dry-run')}.`;
+  expect(richTextToString(truncateRichText(words, 5))).toBe('Look.');
+  expect(richTextToString(truncateRichText(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
 });
 
 test('a card tells once of a step that went the same way on several members, and by its title', () => {
@@ -57,7 +69,7 @@ test('a card tells once of a step that went the same way on several members, and
     member,
     note: { code: 'text', text },
   });
-  expect(cardWords([open('m1', 'no room'), open('m2', 'no tar'), open('m3', 'no room')])).toBe(
+  expect(formatRunEventsForCard([open('m1', 'no room'), open('m2', 'no tar'), open('m3', 'no room')])).toBe(
     '"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.',
   );
 });

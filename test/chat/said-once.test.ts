@@ -8,7 +8,7 @@ import type { Message } from '../../src/chat/message.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
 import { because } from '../support/why.ts';
-import { bare } from '../../src/domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 
 function timesIn(message: Message, words: string): number {
   return JSON.stringify(message.blocks).split(words).length - 1;
@@ -20,7 +20,11 @@ function entryOf(text: string, kind: TimelineEntry['kind'] = 'run-ended'): Timel
 
 test('a first text that is the summary stands in Discord’s first line alone', () => {
   const { content, embeds } = renderPayload({
-    message: problemMessage({ code: 'unknown-command', text: 'There is no command "staus".', next: bare('help') }),
+    message: problemMessage({
+      code: 'unknown-command',
+      text: 'There is no command "staus".',
+      next: unprefixedCommand('help'),
+    }),
     data: null,
   });
   expect(content).toContain('There is no command');
@@ -31,7 +35,7 @@ test('a first text that is the summary stands in Discord’s first line alone', 
 test('a summary that is cut stands below, whole', () => {
   const text = `It begins ${'so '.repeat(300)}and ends.`;
   const { content, embeds } = renderPayload({
-    message: problemMessage({ code: 'internal', text, next: bare('help') }),
+    message: problemMessage({ code: 'internal', text, next: unprefixedCommand('help') }),
     data: null,
   });
   expect(content).not.toContain('and ends');
@@ -64,7 +68,11 @@ test('a short milestone is its own summary', () => {
 });
 
 test('so do the heading and the first reason of a refusal', () => {
-  const refusal = { cluster: 'prod', reasons: [{ code: 'disk-low', text: 'm2 has no room' }], next: bare('help') };
+  const refusal = {
+    cluster: 'prod',
+    reasons: [{ code: 'disk-low', text: 'm2 has no room' }],
+    next: unprefixedCommand('help'),
+  };
   const sent = JSON.stringify(renderPayload({ message: refusalMessage('Not recovering prod', refusal), data: null }));
   expect(sent.match(/Not recovering prod|m2 has no room|\/lxd help/g)).toEqual([
     'Not recovering prod',

@@ -1,7 +1,7 @@
 /** The escaper: nothing that a terminal acts on gets through, and nothing is lost silently. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { visibleLine, visibleLines } from '../../src/chat/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../../src/chat/visible.ts';
 
 // oxlint-disable-next-line no-control-regex -- what must not be left
 const ACTIVE = /[\u0000-\u001f\u007f-\u009f\u200b\u202a-\u202e\u2060-\u2069\ufeff]/;
@@ -20,14 +20,14 @@ describe('visibleLine', () => {
     ['tag\u{e0041}', 'tag<U+E0041>'],
     ['lone \ud800 surrogate', 'lone \ufffd surrogate'],
   ])('%j is shown as %j', (text, shown) => {
-    expect(visibleLine(text)).toBe(shown);
+    expect(toVisibleLine(text)).toBe(shown);
   });
 
   test('leaves nothing active of any text', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
-        expect(ACTIVE.test(visibleLine(text))).toBe(false);
-        expect(visibleLines(text).every((line) => !ACTIVE.test(line))).toBe(true);
+        expect(ACTIVE.test(toVisibleLine(text))).toBe(false);
+        expect(toVisibleLines(text).every((line) => !ACTIVE.test(line))).toBe(true);
       }),
     );
   });
@@ -35,6 +35,6 @@ describe('visibleLine', () => {
 
 describe('visibleLines', () => {
   test('keeps lines, and tabulators as blanks', () => {
-    expect(visibleLines('a\tb\n\tc\r\nd')).toEqual(['a       b', '        c', 'd']);
+    expect(toVisibleLines('a\tb\n\tc\r\nd')).toEqual(['a       b', '        c', 'd']);
   });
 });

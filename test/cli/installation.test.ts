@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { commandLine, findInstallation, placeFiles } from '../../src/cli/installation.ts';
+import { formatCliCommand, findInstallation, expandBundledPaths } from '../../src/cli/installation.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 
 let project: TemporaryDirectory;
@@ -26,15 +26,15 @@ test('the installation is found from any folder in it, past packages of others',
 test('an example file is named by its full path, and as it is where it lies', () => {
   const text = 'Copy deploy/clusters.example.yaml there, as in deploy/clusters.example.yaml. Copy .env.example to it.';
   const full = join(folder, 'deploy/clusters.example.yaml');
-  expect(placeFiles(text, '/', folder)).toBe(
+  expect(expandBundledPaths(text, '/', folder)).toBe(
     `Copy ${full} there, as in ${full}. Copy ${join(folder, '.env.example')} to it.`,
   );
-  expect(placeFiles(text, folder, folder)).toBe(text);
+  expect(expandBundledPaths(text, folder, folder)).toBe(text);
 });
 
 test('paths of the person and files that are not shipped stay as they are', () => {
   const text = 'See /srv/deploy/clusters.example.yaml, my.env.example and deploy/mine.yaml.';
-  expect(placeFiles(text, '/', folder)).toBe(text);
+  expect(expandBundledPaths(text, '/', folder)).toBe(text);
 });
 
 test.each([
@@ -43,5 +43,5 @@ test.each([
   ['in a checkout', 'folder', 'npm run --silent console -- --config clusters.yaml'],
 ])('a command is named as it works: installed %s', (_where, place, line) => {
   const cwd = place === 'project' ? project.path : place === 'folder' ? folder : place;
-  expect(commandLine('console --config clusters.yaml', cwd, folder)).toBe(line);
+  expect(formatCliCommand('console --config clusters.yaml', cwd, folder)).toBe(line);
 });

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
 import { archiveCommand } from '../../src/cli/archive.ts';
 import { auditCommand } from '../../src/cli/audit.ts';
-import { keep } from '../../src/cli/retention.ts';
+import { applyRetention } from '../../src/cli/retention.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { aDraft, anEntry, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
@@ -30,7 +30,7 @@ afterEach(async () => {
 
 /** A day, with what is configured. */
 const tidy = (day: number, days: { readonly runs?: number; readonly exports?: number }) =>
-  keep({
+  applyRetention({
     store,
     policy: {
       runsMs: days.runs === undefined ? null : days.runs * DAY,

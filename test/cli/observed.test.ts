@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { observe } from '../../src/cli/monitoring.ts';
+import { startMonitoringServer } from '../../src/cli/monitoring.ts';
 import { aDraft, aRun, T0 } from '../contract/store-fixtures.ts';
 import { aCluster } from '../support/cluster.ts';
 import { samplesOf } from '../support/metrics.ts';
@@ -26,7 +26,7 @@ afterEach(async () => {
 
 function open(port = 0) {
   const clock = { monotonicMs: () => now };
-  const observed = observe({ port, host: '127.0.0.1', version: '1.2.3', clock, timers, log });
+  const observed = startMonitoringServer({ port, host: '127.0.0.1', version: '1.2.3', clock, timers, log });
   cleanup.push(() => observed.stop());
   return observed;
 }
@@ -64,10 +64,10 @@ test('one whose loop stands still is not healthy, unless it ends', async () => {
   const read = await reader(observed);
   now = 200_000;
   expect(await read('/healthz')).toMatchObject({ status: 503, text: expect.stringContaining('200 s') });
-  observed.turned();
+  observed.heartbeat();
   expect((await read('/healthz')).status).toBe(200);
   now = 900_000;
-  observed.ends();
+  observed.markShuttingDown();
   expect((await read('/healthz')).status).toBe(200);
   expect((await read('/readyz')).status).toBe(503);
 });

@@ -1,6 +1,6 @@
 /** Options of the command line: what is misspelt, incomplete or too much is answered with the next step. */
 import { describe, expect, test } from 'vitest';
-import { parseOptions, parseOptionsAlone } from '../../src/cli/options.ts';
+import { parseOptions, parseOptionsOnly } from '../../src/cli/options.ts';
 
 const TYPES = { data: 'string', json: 'boolean' } as const;
 const USAGE = 'lockstep demo [--data DIR] [--json]';
@@ -11,7 +11,7 @@ describe('options', () => {
       ok: true,
       value: { values: { data: 'd', json: false }, rest: ['word'] },
     });
-    expect(parseOptionsAlone([], TYPES, USAGE)).toEqual({ ok: true, value: { data: undefined, json: false } });
+    expect(parseOptionsOnly([], TYPES, USAGE)).toEqual({ ok: true, value: { data: undefined, json: false } });
   });
 
   test.each([
@@ -24,7 +24,7 @@ describe('options', () => {
     [['--json=yes'], 'bad-argument', '--json takes no value.'],
     [['word'], 'bad-argument', 'demo takes no argument "word".'],
   ])('%j is refused', (args, code, text) => {
-    const parsed = parseOptionsAlone(args, TYPES, USAGE);
+    const parsed = parseOptionsOnly(args, TYPES, USAGE);
     expect(parsed).toMatchObject({ ok: false, error: { code, next: USAGE } });
     expect(parsed.ok ? '' : parsed.error.text).toContain(text);
   });

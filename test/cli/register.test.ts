@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { clearIn, registerCommand, registerIn } from '../../src/cli/register.ts';
+import { clearDiscordScope, registerCommand, registerWithDiscord } from '../../src/cli/register.ts';
 import { startDiscordServer, type DiscordServer } from '../support/discord/server.ts';
 
 const open: DiscordServer[] = [];
@@ -28,8 +28,8 @@ describe('lockstep register', () => {
     const server = await startServer();
     const { out } = listen();
     const discord = { token: server.token, guildId: server.guildId };
-    expect(await registerIn(discord, { api: server.apiUrl })).toBe(0);
-    expect(await registerIn(discord, { api: server.apiUrl })).toBe(0);
+    expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
+    expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
     expect(out).toEqual([
       `Registered in server ${server.guildId}: lxd, Add to LXD timeline.\n`,
       `Nothing changed: the 2 commands in server ${server.guildId} are current.\n`,
@@ -40,7 +40,7 @@ describe('lockstep register', () => {
   test('without a server registers for all, and says that this takes a while', async () => {
     const server = await startServer();
     const { out } = listen();
-    expect(await registerIn({ token: server.token, guildId: null }, { api: server.apiUrl })).toBe(0);
+    expect(await registerWithDiscord({ token: server.token, guildId: null }, { api: server.apiUrl })).toBe(0);
     expect(out[0]).toContain('for every server');
     expect(out[0]).toContain('DISCORD_GUILD_ID');
   });
@@ -49,17 +49,17 @@ describe('lockstep register', () => {
     const server = await startServer();
     const { out } = listen();
     const [api, { token, guildId }] = [{ api: server.apiUrl }, server];
-    await registerIn({ token, guildId: null }, api);
-    expect(await registerIn({ token, guildId }, api)).toBe(0);
+    await registerWithDiscord({ token, guildId: null }, api);
+    expect(await registerWithDiscord({ token, guildId }, api)).toBe(0);
     expect(out.at(-1)).toContain('Run "lockstep register --clear global".');
-    expect(await clearIn({ token, guildId }, 'global', api)).toBe(0);
+    expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
     expect(out.at(-1)).toBe('Taken away for every server: lxd, Add to LXD timeline.\n');
     expect(server.world.commands.get('global')).toEqual([]);
     expect(server.world.commands.get(guildId)).toHaveLength(2);
-    expect(await clearIn({ token, guildId }, 'global', api)).toBe(0);
+    expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
     expect(out.at(-1)).toContain('Nothing to take away');
     out.length = 0;
-    await registerIn({ token, guildId }, api);
+    await registerWithDiscord({ token, guildId }, api);
     expect(out).toEqual([`Nothing changed: the 2 commands in server ${guildId} are current.\n`]);
     expect(server.violations).toEqual([]);
   });
@@ -71,14 +71,14 @@ describe('lockstep register', () => {
     const server = await startServer();
     const { err } = listen();
     const { token, guildId } = server;
-    expect(await clearIn({ token, guildId }, where(guildId), { api: server.apiUrl })).toBe(2);
+    expect(await clearDiscordScope({ token, guildId }, where(guildId), { api: server.apiUrl })).toBe(2);
     expect(err.join('')).toContain(said);
   });
 
   test('a refused token is exit code 1, with what to do', async () => {
     const server = await startServer();
     const { out, err } = listen();
-    expect(await registerIn({ token: 'no.such.token', guildId: null }, { api: server.apiUrl })).toBe(1);
+    expect(await registerWithDiscord({ token: 'no.such.token', guildId: null }, { api: server.apiUrl })).toBe(1);
     expect(out).toEqual([]);
     expect(err.join('')).toMatch(/reset it under "Bot"[\s\S]*Next: /);
   });

@@ -4,7 +4,7 @@ import { reload } from '../../src/cli/reload.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { aDraft, aRun } from '../contract/store-fixtures.ts';
 import { goodYaml, load, requireConfig } from '../config/support.ts';
-import { createReloading } from '../../src/cli/reloading.ts';
+import { createReloadQueue } from '../../src/cli/reloading.ts';
 import { SILENT } from '../support/silent-log.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
@@ -81,13 +81,13 @@ test('the answer names a scheduled run that the new configuration cancels', asyn
   const directory = makeTemporaryDirectory();
   const explanation = [{ code: 'approvals-lapsed', lapsed: [], counting: 0, required: 1 }];
   const cancelled = { ...aRun({ state: 'stale' }), explanation };
-  const reloading = createReloading({
+  const reloading = createReloadQueue({
     config,
     clusters,
     dataDir: directory.path,
     read: () => load({ yaml: named('prod', 'test') }),
     log: SILENT,
-    say: (line) => said.push(line),
+    print: (line) => said.push(line),
     onReload: () => undefined,
   });
   reloading.begin({ lockstep: { store, reviewScheduled: async () => [cancelled] }, reconfigured: () => undefined });

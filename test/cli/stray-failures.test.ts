@@ -12,10 +12,10 @@ async function guarded(
     import { createServer } from 'node:net';
     import { WebSocket } from 'ws';
     import { createLog } from './dist/src/adapters/system/log.js';
-    import { surviveStrayFailures } from './dist/src/cli/stray-failures.js';
+    import { installUncaughtErrorHandlers } from './dist/src/cli/stray-failures.js';
     const log = createLog({ level: 'info' });
     log.registerSecret('xoxb-secret-of-a-workspace');
-    surviveStrayFailures(log, ${isTaken});
+    installUncaughtErrorHandlers(log, ${isTaken});
     ${work}
     setTimeout(() => { console.log('went on'); process.exit(0); }, 300);
   `;

@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
-import { readSupervisor } from '../../src/config/supervisor.ts';
+import { readSystemdSettings } from '../../src/config/supervisor.ts';
 
 const BASE = { PATH: '/bin', NOTIFY_SOCKET: '/run/systemd/notify', DISCORD_BOT_TOKEN: 'secret' };
 
 test('without a socket nobody supervises', () => {
-  expect(readSupervisor(7, { PATH: '/bin', WATCHDOG_USEC: '1000000' })).toBeNull();
+  expect(readSystemdSettings(7, { PATH: '/bin', WATCHDOG_USEC: '1000000' })).toBeNull();
 });
 
 test('the program that speaks to systemd gets no secret', () => {
-  const { environment, watchdogMs } = readSupervisor(7, BASE);
+  const { environment, watchdogMs } = readSystemdSettings(7, BASE);
   expect(environment).toEqual({ PATH: '/bin', NOTIFY_SOCKET: '/run/systemd/notify' });
   expect(watchdogMs).toBeNull();
 });
 
 test('a watchdog counts when it is meant for this process', () => {
-  expect(readSupervisor(7, { ...BASE, WATCHDOG_USEC: '180000000' })?.watchdogMs).toBe(180_000);
-  expect(readSupervisor(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '7' })?.watchdogMs).toBe(180_000);
-  expect(readSupervisor(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '8' })?.watchdogMs).toBeNull();
+  expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000' })?.watchdogMs).toBe(180_000);
+  expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '7' })?.watchdogMs).toBe(180_000);
+  expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '8' })?.watchdogMs).toBeNull();
 });

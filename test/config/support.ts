@@ -3,7 +3,7 @@ import type { ConfigFiles } from '../../src/config/files.ts';
 import { type Config, loadConfig, type LoadOptions } from '../../src/config/load.ts';
 import type { ConfigProblem } from '../../src/config/problem.ts';
 import type { Result } from '../../src/domain/common/result.ts';
-import { readTextFile } from '../../src/domain/common/text-file.ts';
+import { decodeTextFile } from '../../src/domain/common/text-file.ts';
 
 interface FakeFile {
   /** Bytes where the encoding matters. */
@@ -33,9 +33,9 @@ function filesOf(files: Readonly<Record<string, FakeFile>>, writers: Readonly<Re
       if (file?.readable === false) return { kind: 'unreadable', reason: 'EACCES' };
       return file === undefined
         ? { kind: 'missing' }
-        : { kind: 'text', ...readTextFile(typeof file.text === 'string' ? Buffer.from(file.text) : file.text) };
+        : { kind: 'text', ...decodeTextFile(typeof file.text === 'string' ? Buffer.from(file.text) : file.text) };
     },
-    look: (path) => {
+    inspect: (path) => {
       const file = files[path];
       if (file === undefined) return { kind: 'missing' };
       const { mode = 0o600, readable = true, own = true, fixed = false } = file;

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { nodeFiles } from '../../src/config/files.ts';
-import { membersOf } from '../../src/config/group-members.ts';
+import { listGroupMembers } from '../../src/config/group-members.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { goodYaml, load, requireConfig } from './support.ts';
@@ -50,13 +50,13 @@ describe('who may write the files that decide', () => {
       passwd: 'root:x:0:0::/root:/bin/sh\nalice:x:1000:1000::/:/bin/sh\nbob:x:1001:50::/:/bin/sh\n',
       group: 'alice:x:1000:\nstaff:x:50:root,alice,carol,lockstep\n',
     };
-    const of = (gid: number) => membersOf(tables, { gid, owner: 1000, self: 'lockstep' });
+    const of = (gid: number) => listGroupMembers(tables, { gid, owner: 1000, self: 'lockstep' });
     expect([of(1000), of(50)]).toEqual([
       { name: 'alice', people: [] },
       { name: 'staff', people: ['carol', 'bob'] },
     ]);
     expect(of(7777).people).toBeNull();
-    expect(membersOf({ passwd: '', group: '' }, { gid: 7, owner: 7, self: 'x' }).people).toEqual([]);
+    expect(listGroupMembers({ passwd: '', group: '' }, { gid: 7, owner: 7, self: 'x' }).people).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** What the cluster contract expects of each scenario: findings with their members, then the plan or the refusal. */
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
-import type { OfferAnswer } from '../../src/domain/observation/offer.ts';
+import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 
@@ -139,7 +139,7 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
 };
 
 /** What snapd says on each member that the store has for it. */
-export const OFFERS: Readonly<Record<string, OfferAnswer>> = {
+export const OFFERS: Readonly<Record<string, UpdateCheckResult>> = {
   healthy: { kind: 'up-to-date' },
   'newer-in-channel': { kind: 'offered', version: '5.0.2-838e1b2', revision: '502' },
 };

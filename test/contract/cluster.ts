@@ -12,12 +12,12 @@ import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
-import type { Data } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/domain/json-output.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
-import { refusalCodesOf } from '../../src/domain/planner/answer.ts';
+import { listRefusalCodes } from '../../src/domain/planner/answer.ts';
 import { isProbeIncomplete, isRefusalInconclusive } from '../../src/domain/planner/inconclusive.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createLockstep } from '../../src/bootstrap.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
@@ -119,7 +119,7 @@ async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Exp
         confirmStop: null,
         run: null,
       },
-      VERBS,
+      STEP_TYPES,
     );
     const seen: Expected = {
       findings: diagnosis.findings.map(({ kind, members }) => [kind, ...members]),
@@ -131,7 +131,7 @@ async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Exp
     const result = { observation, diagnosis };
     const isInconclusive =
       isProbeIncomplete(result) ||
-      (planned.kind === 'refusal' && isRefusalInconclusive(refusalCodesOf(planned), result));
+      (planned.kind === 'refusal' && isRefusalInconclusive(listRefusalCodes(planned), result));
     if (attempt === MAX_PROBES || !isInconclusive) return seen;
   }
 }
@@ -151,7 +151,7 @@ interface Repaired {
 export async function repairCluster(config: string, repair: Repair): Promise<Repaired> {
   const cluster = requireCluster(config);
   const dataDir = mkdtempSync(join(tmpdir(), 'lockstep-contract-'));
-  const said: Data[] = [];
+  const said: JsonOutput[] = [];
   const lockstep = await createLockstep({
     clusters: [cluster],
     dataDir,
@@ -190,14 +190,14 @@ export async function repairCluster(config: string, repair: Repair): Promise<Rep
   }
 }
 
-function lastOf<Kind extends Data['kind']>(
-  said: readonly Data[],
+function lastOf<Kind extends JsonOutput['kind']>(
+  said: readonly JsonOutput[],
   kind: Kind,
-): Extract<Data, { kind: Kind }> | undefined {
-  return said.findLast((data): data is Extract<Data, { kind: Kind }> => data.kind === kind);
+): Extract<JsonOutput, { kind: Kind }> | undefined {
+  return said.findLast((data): data is Extract<JsonOutput, { kind: Kind }> => data.kind === kind);
 }
 
-function recordingChat(said: Data[]): ChatPort {
+function recordingChat(said: JsonOutput[]): ChatPort {
   let count = 0;
   return {
     platform: 'console',

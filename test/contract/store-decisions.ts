@@ -1,6 +1,6 @@
 /** The store's contract: approvals, rejections, expiry, and the buttons that carry them. */
 import { expect, test } from 'vitest';
-import type { Decided, Store } from '../../src/ports/store.ts';
+import type { DecisionResult, Store } from '../../src/ports/store.ts';
 import { aDraft, anApproval, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from './store-fixtures.ts';
 
 const TOKEN = `token-of-${RUN_A}`;
@@ -16,7 +16,7 @@ export function decisionContract(get: () => Store): void {
   const click = (
     by: string,
     { required = 1, at = T0 + 1000, decision = 'approve', reason }: Click = {},
-  ): Promise<Decided> =>
+  ): Promise<DecisionResult> =>
     get().decide({
       run: RUN_A,
       record: anApproval(by, { at, decision, reason: reason ?? null }),

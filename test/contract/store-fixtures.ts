@@ -1,6 +1,6 @@
 /** Small valid values for tests of anything that keeps runs: a plan with one stage on two members, its run, entries and cards. */
 import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/common/ids.ts';
-import { newRun } from '../../src/domain/run/new-run.ts';
+import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { PlanStep } from '../../src/domain/plan/step.ts';
 import type { ApprovalRecord, Run } from '../../src/domain/run/run.ts';
@@ -47,7 +47,7 @@ function planFor(run: RunId): Plan {
 
 export function aRun(changes: Partial<Run> = {}): Run {
   const id = changes.id ?? RUN_A;
-  const drafted = newRun({
+  const drafted = createRun({
     id,
     plan: planFor(id),
     compiled: STEPS.map((step) => ({ id: step.id, member: step.member, text: `echo 'é' "$1"` })),

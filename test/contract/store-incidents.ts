@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
-import type { OpenIncident, Store } from '../../src/ports/store.ts';
+import type { OpenIncidentRequest, Store } from '../../src/ports/store.ts';
 import { aCard, ADDRESS, aDraft, anEntry, aRun, M1, M2, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts';
 import { because } from '../support/why.ts';
 
@@ -11,7 +11,7 @@ const I_A = requireIncidentId('iaaaaaa');
 const I_B = requireIncidentId('ibbbbbb');
 const BOB = { at: T0 + 5_000, by: 'bob' };
 
-function anOpening(changes: Partial<OpenIncident['incident']> = {}): OpenIncident {
+function anOpening(changes: Partial<OpenIncidentRequest['incident']> = {}): OpenIncidentRequest {
   const id = changes.id ?? I_A;
   return {
     incident: {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { inviteUrl, NEEDED } from '../../src/adapters/discord/permissions.ts';
+import { buildInviteUrl, REQUIRED_PERMISSIONS } from '../../src/adapters/discord/permissions.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';
@@ -101,8 +101,8 @@ describe('the page about recovery', () => {
 
 test('the page about Discord invites the bot with exactly the permissions that it needs', () => {
   const { text } = pageNamed('discord.md');
-  expect(/https:\/\/discord\.com\/oauth2\/authorize\?[^`\s]+/.exec(text)?.[0]).toBe(inviteUrl('APPLICATION_ID'));
-  for (const { name } of NEEDED) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
+  expect(/https:\/\/discord\.com\/oauth2\/authorize\?[^`\s]+/.exec(text)?.[0]).toBe(buildInviteUrl('APPLICATION_ID'));
+  for (const { name } of REQUIRED_PERMISSIONS) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
 });
 
 test('no page speaks of this machine', () => {

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ensureRehearsal, stopRehearsal } from '../../src/simulator/ensure.ts';
+import { ensureSimulator, stopSimulator } from '../../src/simulator/ensure.ts';
 import { launch, linesOf } from '../e2e/cli.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { PAGES, ROOT } from './pages.ts';
@@ -30,7 +30,7 @@ describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
 
   beforeAll(async () => {
     const command = [process.execPath, CLI];
-    const rehearsal = await ensureRehearsal({
+    const rehearsal = await ensureSimulator({
       dir: join(scratch.path, 'rehearsal'),
       scenario: 'downgraded-all',
       command,
@@ -52,7 +52,7 @@ describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
   });
 
   afterAll(async () => {
-    await stopRehearsal(join(scratch.path, 'rehearsal'));
+    await stopSimulator(join(scratch.path, 'rehearsal'));
     scratch.remove();
   });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { isWithin, nextOpening } from '../../src/domain/policy/change-window.ts';
+import { isWithinWindow, findNextOpening } from '../../src/domain/policy/change-window.ts';
 import type { ChangeWindow } from '../../src/domain/observation/cluster.ts';
-import { accessWords } from '../../src/messages/access.ts';
+import { formatAccessDenied } from '../../src/messages/access.ts';
 
 const night: ChangeWindow = { days: ['mon', 'fri'], from: '22:00', to: '02:00', timezone: 'UTC' };
 const berlin: ChangeWindow = { days: ['sun'], from: '01:00', to: '05:00', timezone: 'Europe/Berlin' };
@@ -28,15 +28,15 @@ test.each<[string, ChangeWindow, string, boolean]>([
   ['equal times are the whole day', allDay, '2026-11-28T23:59:59Z', true],
   ['and no more than that', allDay, '2026-11-29T00:00:00Z', false],
 ])('%s', (_name, window, at, expected) => {
-  expect(isWithin(window, Date.parse(at))).toBe(expected);
+  expect(isWithinWindow(window, Date.parse(at))).toBe(expected);
 });
 
 test('a time zone that does not exist is an error, not an open window', () => {
-  expect(() => isWithin({ ...night, timezone: 'Nowhere/Land' }, 0)).toThrow();
+  expect(() => isWithinWindow({ ...night, timezone: 'Nowhere/Land' }, 0)).toThrow();
 });
 
 test('a window in words has its days, its times and the zone that they are of', () => {
-  expect(accessWords({ of: 'window', cluster: 'prod', window: night })).toBe(
+  expect(formatAccessDenied({ of: 'window', cluster: 'prod', window: night })).toBe(
     'Cluster prod may only be changed mon, fri from 22:00 to 02:00 (UTC).',
   );
 });
@@ -55,6 +55,6 @@ test.each<[string, ChangeWindow, string, string | null]>([
   ],
   ['not while it is open', night, '2026-11-23T23:00:00Z', null],
 ])('its next opening: %s', (_name, window, now, expected) => {
-  const at = nextOpening(window, Date.parse(now));
+  const at = findNextOpening(window, Date.parse(now));
   expect(at === null ? null : new Date(at).toISOString()).toBe(expected?.replace('Z', '.000Z') ?? null);
 });

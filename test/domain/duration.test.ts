@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeDuration } from '../../src/messages/spans.ts';
+import { formatDuration } from '../../src/messages/spans.ts';
 
 const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000] as const;
 
@@ -24,5 +24,5 @@ test.each([
   [DAY + 59 * MINUTE, '1 d'],
   [3 * DAY + 5 * HOUR, '3 d 5 h'],
 ])('%d ms is said as %s', (ms, words) => {
-  expect(describeDuration(ms)).toBe(words);
+  expect(formatDuration(ms)).toBe(words);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { expiryEntry } from '../../src/domain/run/expiry.ts';
+import { buildExpiryEntry } from '../../src/domain/run/expiry.ts';
 import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/common/ids.ts';
-import { entryInWords } from '../../src/messages/entries.ts';
+import { addEntryText } from '../../src/messages/entries.ts';
 
 test('an approval that nobody gave is recorded at the moment it expired, with its run and incident', () => {
   const [cluster, run, incident] = [requireClusterName('prod'), requireRunId('r000001'), requireIncidentId('i000001')];
-  expect(entryInWords(expiryEntry({ id: run, cluster, incident, expiresAt: 77 }))).toEqual({
+  expect(addEntryText(buildExpiryEntry({ id: run, cluster, incident, expiresAt: 77 }))).toEqual({
     happenedAt: 77,
     kind: 'expired',
     cluster,

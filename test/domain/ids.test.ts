@@ -1,7 +1,7 @@
 /** Which texts are names and ids, to the last character: they end in paths, in SQL and in shell words. */
 import { describe, expect, test } from 'vitest';
 import {
-  patchMark,
+  buildPatchHeader,
   requireClusterName,
   requireIncidentId,
   requireMemberName,
@@ -67,6 +67,6 @@ test.each<[What, string, string]>([
 });
 
 test('the mark of a patch file is an SQL comment with the run, and of nothing that is no run', () => {
-  expect(patchMark(requireRunId('r0a9zk7'))).toBe('-- lockstep r0a9zk7');
-  expect(() => patchMark("r0'; DROP" as RunId)).toThrow('not a run id');
+  expect(buildPatchHeader(requireRunId('r0a9zk7'))).toBe('-- lockstep r0a9zk7');
+  expect(() => buildPatchHeader("r0'; DROP" as RunId)).toThrow('not a run id');
 });

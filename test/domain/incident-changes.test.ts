@@ -1,25 +1,29 @@
 /** Which change may follow which state of an incident, what it leaves in it, and the sentence that each writes down. */
 import { describe, expect, test } from 'vitest';
 import { requireClusterName, requireIncidentId } from '../../src/domain/common/ids.ts';
-import { applyChange, type Changed, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
+import {
+  transitionIncident,
+  type IncidentTransition,
+  type IncidentChange,
+} from '../../src/domain/incident/incident-machine.ts';
 import {
   INCIDENT_STATES,
-  incidentEntry,
-  isOver,
-  isWithinGrace,
-  newIncident,
-  openedEntry,
+  buildIncidentEntry,
+  isIncidentResolved,
+  isWithinReopenGrace,
+  createIncident,
+  buildOpenedEntry,
   REOPEN_GRACE_MS,
   withLeadUp,
   type Incident,
 } from '../../src/domain/incident/incident.ts';
-import { entryInWords } from '../../src/messages/entries.ts';
+import { addEntryText } from '../../src/messages/entries.ts';
 
 const NOON = { at: 43_200_000, by: 'bob' };
 
 function incident(parts: Partial<Incident> = {}): Incident {
   return {
-    ...newIncident({
+    ...createIncident({
       id: requireIncidentId('iaaaaaa'),
       cluster: requireClusterName('prod'),
       title: 'no answer',
@@ -32,8 +36,8 @@ function incident(parts: Partial<Incident> = {}): Incident {
   };
 }
 
-function changed(from: Partial<Incident>, change: IncidentChange): Changed {
-  const answer = applyChange(incident(from), change, NOON);
+function changed(from: Partial<Incident>, change: IncidentChange): IncidentTransition {
+  const answer = transitionIncident(incident(from), change, NOON);
   if (!answer.ok) throw new Error(`refused from ${answer.error.from}`);
   return answer.value;
 }
@@ -47,7 +51,9 @@ describe('a change of an incident', () => {
     [{ kind: 'lead', who: 'carol' }, 'open, acknowledged, mitigated'],
     [{ kind: 'worsen', severity: 'critical', why: 'nobody serves' }, 'open, acknowledged'],
   ])('%o may be made of one that is %s', (change, states) => {
-    const answers = INCIDENT_STATES.map((state) => [state, applyChange(incident({ state }), change, NOON)] as const);
+    const answers = INCIDENT_STATES.map(
+      (state) => [state, transitionIncident(incident({ state }), change, NOON)] as const,
+    );
     expect(answers.flatMap(([state, { ok }]) => (ok ? [state] : [])).join(', ')).toBe(states);
     for (const [state, answer] of answers) {
       if (!answer.ok) expect(answer.error).toEqual({ from: state, change: change.kind });
@@ -69,7 +75,7 @@ describe('a change of an incident', () => {
     [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol leads iaaaaaa.'],
   ])('%o writes one sentence', (change, from, expected) => {
     const { entry } = changed(from, change);
-    expect(`${entry.kind}: ${entryInWords(entry).text}`).toBe(expected);
+    expect(`${entry.kind}: ${addEntryText(entry).text}`).toBe(expected);
     expect(entry).toMatchObject({ happenedAt: NOON.at, actor: 'bob', cluster: 'prod', incident: 'iaaaaaa', run: null });
   });
 
@@ -112,12 +118,14 @@ describe('an incident', () => {
   });
 
   test('is over when it is resolved, and not before', () => {
-    expect(INCIDENT_STATES.filter((state) => isOver({ state }))).toEqual(['resolved']);
+    expect(INCIDENT_STATES.filter((state) => isIncidentResolved({ state }))).toEqual(['resolved']);
   });
 
   test('is opened again within half an hour of its end', () => {
     const over = incident({ state: 'resolved', resolved: NOON });
-    const minutes = [0, 29, 30, 31].map((after) => isWithinGrace(over, NOON.at + after * 60_000, REOPEN_GRACE_MS));
+    const minutes = [0, 29, 30, 31].map((after) =>
+      isWithinReopenGrace(over, NOON.at + after * 60_000, REOPEN_GRACE_MS),
+    );
     expect(minutes).toEqual([true, true, true, false]);
   });
 });
@@ -125,7 +133,7 @@ describe('an incident', () => {
 describe('the entries of its life', () => {
   test('name it, its cluster, the moment and who did it', () => {
     const says = { code: 'incident-lead', incident: incident().id, who: 'carol' } as const;
-    expect(incidentEntry(incident(), NOON, says)).toEqual({
+    expect(buildIncidentEntry(incident(), NOON, says)).toEqual({
       happenedAt: NOON.at,
       kind: 'incident-lead',
       cluster: 'prod',
@@ -139,7 +147,7 @@ describe('the entries of its life', () => {
   });
 
   test('the first says how bad it is and what, and takes in what led to it', () => {
-    const entry = entryInWords(openedEntry(incident(), [4, 7]));
+    const entry = addEntryText(buildOpenedEntry(incident(), [4, 7]));
     expect(entry).toMatchObject({
       kind: 'incident-opened',
       happenedAt: 0,
@@ -150,8 +158,8 @@ describe('the entries of its life', () => {
   });
 
   test('nothing that led to it is no list at all', () => {
-    expect(Object.keys(openedEntry(incident(), []))).not.toContain('includes');
-    const plain = openedEntry(incident(), []);
+    expect(Object.keys(buildOpenedEntry(incident(), []))).not.toContain('includes');
+    const plain = buildOpenedEntry(incident(), []);
     expect(withLeadUp(plain, [])).toBe(plain);
     expect(withLeadUp(plain, [3])).toEqual({ ...plain, includes: [3] });
   });

@@ -1,10 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { requireClusterName, requireIncidentId } from '../../src/domain/common/ids.ts';
-import { applyChange, INCIDENT_CHANGES, type IncidentChange } from '../../src/domain/incident/incident-machine.ts';
-import { isWithinGrace, newIncident, type Incident } from '../../src/domain/incident/incident.ts';
+import {
+  transitionIncident,
+  INCIDENT_TRANSITIONS,
+  type IncidentChange,
+} from '../../src/domain/incident/incident-machine.ts';
+import { isWithinReopenGrace, createIncident, type Incident } from '../../src/domain/incident/incident.ts';
 
-const NEW = newIncident({
+const NEW = createIncident({
   id: requireIncidentId('iaaaaaa'),
   cluster: requireClusterName('prod'),
   title: 'no answer',
@@ -36,8 +40,8 @@ test('whatever people do, in whatever order, an incident stays sound, and each c
       let incident: Incident = NEW;
       for (const [index, change] of changes.entries()) {
         const moment = { at: index + 1, by: 'bob' };
-        const changed = applyChange(incident, change, moment);
-        expect(changed.ok).toBe(INCIDENT_CHANGES[change.kind].includes(incident.state));
+        const changed = transitionIncident(incident, change, moment);
+        expect(changed.ok).toBe(INCIDENT_TRANSITIONS[change.kind].includes(incident.state));
         if (!changed.ok) continue;
         expect(changed.value.entry).toMatchObject({ incident: NEW.id, happenedAt: index + 1, actor: 'bob' });
         expect(changed.value.incident).toMatchObject({ id: NEW.id, opened: NEW.opened, title: NEW.title });
@@ -50,13 +54,13 @@ test('whatever people do, in whatever order, an incident stays sound, and each c
 });
 
 test('who acknowledges leads, unless somebody does', () => {
-  const led = applyChange(NEW, { kind: 'lead', who: 'carol' }, { at: 1, by: 'bob' });
+  const led = transitionIncident(NEW, { kind: 'lead', who: 'carol' }, { at: 1, by: 'bob' });
   if (!led.ok) throw new Error('refused');
   for (const [incident, lead] of [
     [NEW, 'bob'],
     [led.value.incident, 'carol'],
   ] as const) {
-    expect(applyChange(incident, { kind: 'acknowledge' }, { at: 2, by: 'bob' })).toMatchObject({
+    expect(transitionIncident(incident, { kind: 'acknowledge' }, { at: 2, by: 'bob' })).toMatchObject({
       value: { incident: { lead } },
     });
   }
@@ -64,9 +68,9 @@ test('who acknowledges leads, unless somebody does', () => {
 
 test('the grace time counts from the end, to its last moment', () => {
   const over = { ...NEW, resolved: { at: 100, by: 'bob' } };
-  expect([isWithinGrace(over, 110, 10), isWithinGrace(over, 111, 10), isWithinGrace(NEW, 0, 10)]).toEqual([
-    true,
-    false,
-    false,
-  ]);
+  expect([
+    isWithinReopenGrace(over, 110, 10),
+    isWithinReopenGrace(over, 111, 10),
+    isWithinReopenGrace(NEW, 0, 10),
+  ]).toEqual([true, false, false]);
 });

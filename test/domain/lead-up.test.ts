@@ -1,7 +1,7 @@
 /** What stood on record before an incident was opened and belongs to it. */
 import { describe, expect, test } from 'vitest';
 import { requireIncidentId, requireMemberName } from '../../src/domain/common/ids.ts';
-import { leadUpTo, LONGEST_LEAD_MS, type Because } from '../../src/domain/incident/lead-up.ts';
+import { findLeadUp, MAX_LEAD_UP_MS, type IncidentCause } from '../../src/domain/incident/lead-up.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry } from '../report/subjects.ts';
 import { NOW } from '../support/observation.ts';
@@ -39,10 +39,10 @@ function told(...looks: readonly (readonly Part[])[]): readonly TimelineEntry[] 
 
 function led(
   entries: readonly TimelineEntry[],
-  because: Because | null = null,
+  because: IncidentCause | null = null,
   at = NOW + 10 * MINUTE,
 ): readonly number[] {
-  return leadUpTo(entries, { incident: OWN, at, because });
+  return findLeadUp(entries, { incident: OWN, at, because });
 }
 
 describe('what led to an incident', () => {
@@ -140,7 +140,7 @@ describe('what led to an incident', () => {
 
   test('reaches back a day, and to the cause however old it is', () => {
     const entries = told([appeared('latent-skew')], [{ kind: 'note' }]);
-    const late = NOW + LONGEST_LEAD_MS;
+    const late = NOW + MAX_LEAD_UP_MS;
     expect(led(entries, null, late)).toEqual([1, 2]);
     expect(led(entries, null, late + 1)).toEqual([2]);
     expect(led(entries, { findings: ['latent-skew'], since: null }, late + 2 * MINUTE)).toEqual([1]);

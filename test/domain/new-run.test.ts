@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { digest } from '../../src/domain/plan/digest.ts';
-import { newRun } from '../../src/domain/run/new-run.ts';
+import { computePlanDigest } from '../../src/domain/plan/digest.ts';
+import { createRun } from '../../src/domain/run/new-run.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
 
@@ -29,12 +29,12 @@ test('a new run waits for its approval, with every step pending, and is bound to
     note: null,
     output: null,
   };
-  expect(newRun({ ...draft, expiresMs: 500 })).toEqual({
+  expect(createRun({ ...draft, expiresMs: 500 })).toEqual({
     ...draft,
     cluster: made.cluster,
     strategy: made.strategy,
     state: 'awaiting-approval',
-    digest: digest(made, compiled),
+    digest: computePlanDigest(made, compiled),
     expiresAt: 1_500,
     startedAt: null,
     endedAt: null,

@@ -1,11 +1,11 @@
 /** Which of a person's words weigh, and how they are told. */
 import { expect, test } from 'vitest';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { vouchedFor, weighs } from '../../src/domain/run/manual-override.ts';
-import { newRun } from '../../src/domain/run/new-run.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { listManualOverrides, requiresApprover } from '../../src/domain/run/manual-override.ts';
+import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
 import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
-import { runWords } from '../../src/messages/runs/run.ts';
+import { formatRunEvents } from '../../src/messages/runs/run.ts';
 
 const PLAN = requirePlan(plan(downgradedAll(), { strategy: 'stop-patch-start', run: RUN }));
 
@@ -13,7 +13,7 @@ const PLAN = requirePlan(plan(downgradedAll(), { strategy: 'stop-patch-start', r
 function paused(open: string, state: StepState = 'unknown', takenBy?: string): Run {
   const compiled = PLAN.stages.flatMap(({ steps }) => steps.map(({ id, member }) => ({ id, member, text: 'true' })));
   const asked = { requestedBy: 'console:alice', requesterDescribedAs: 'alice', reason: null, createdAt: 0 };
-  const run = newRun({ id: RUN, plan: PLAN, compiled, ...asked, expiresMs: 1, codeVersion: '1' });
+  const run = createRun({ id: RUN, plan: PLAN, compiled, ...asked, expiresMs: 1, codeVersion: '1' });
   const word = takenBy === undefined ? {} : { takenBy };
   const steps = run.steps.map((step) =>
     step.id.endsWith(open) ? { ...step, state, ...word } : { ...step, state: 'done' as const },
@@ -31,15 +31,15 @@ test.each([
   ['-await-ready', false],
   ['nothing, so it is about the verification', true],
 ])('a word for %s weighs: %s; sending again never does', (open, expected) => {
-  expect(weighs(VERBS, paused(open), DONE)).toBe(expected);
-  expect(weighs(VERBS, paused(open), { ...DONE, verdict: 'retry' })).toBe(false);
+  expect(requiresApprover(STEP_TYPES, paused(open), DONE)).toBe(expected);
+  expect(requiresApprover(STEP_TYPES, paused(open), { ...DONE, verdict: 'retry' })).toBe(false);
 });
 
 test('what stands on a word is named, but for what the verification asks for again', () => {
-  expect(vouchedFor(VERBS, paused('-await-ready', 'done', 'bob'))).toEqual([]);
-  expect(vouchedFor(VERBS, paused('-write-patch', 'done'))).toEqual([]);
-  const [vouched, ...others] = vouchedFor(VERBS, paused('-write-patch', 'done', 'bob'));
-  expect(runWords([vouched!])).toMatch(
+  expect(listManualOverrides(STEP_TYPES, paused('-await-ready', 'done', 'bob'))).toEqual([]);
+  expect(listManualOverrides(STEP_TYPES, paused('-write-patch', 'done'))).toEqual([]);
+  const [vouched, ...others] = listManualOverrides(STEP_TYPES, paused('-write-patch', 'done', 'bob'));
+  expect(formatRunEvents([vouched!])).toMatch(
     /^Done on the word of bob, not seen by Lockstep: \d-write-patch on m1, .+ on m3\.$/,
   );
   expect(others).toEqual([]);

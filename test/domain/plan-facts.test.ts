@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { digest } from '../../src/domain/plan/digest.ts';
+import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
-import { changedFacts, planFacts } from '../../src/domain/plan/plan-facts.ts';
-import { changedWords } from '../../src/messages/changed.ts';
+import { listChangedFacts, collectPlanFacts } from '../../src/domain/plan/plan-facts.ts';
+import { formatPlanChange } from '../../src/messages/changed.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
@@ -13,9 +13,9 @@ import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
 
 /** What a person is told that changed since all members crash-looped. */
 function changed(now: ClusterObservation): readonly string[] {
-  const factsOf = (seen: ClusterObservation) => planFacts(seen, diagnose(seen, RELEASES));
-  return changedFacts(factsOf(downgradedAll()), factsOf(now)).map((fact) =>
-    changedWords({ of: 'other-fact', ...fact }),
+  const factsOf = (seen: ClusterObservation) => collectPlanFacts(seen, diagnose(seen, RELEASES));
+  return listChangedFacts(factsOf(downgradedAll()), factsOf(now)).map((fact) =>
+    formatPlanChange({ of: 'other-fact', ...fact }),
   );
 }
 
@@ -96,9 +96,9 @@ describe('a person is told when', () => {
 test('the digest covers the plan and every character of the texts', () => {
   const made = requirePlan(plan(downgradedAll()));
   const compiled = [{ id: '1-back-up', member: requireMemberName('m1'), text: 'true' }];
-  const whole = digest(made, compiled);
+  const whole = computePlanDigest(made, compiled);
   expect(whole).toMatch(/^[0-9a-f]{64}$/);
-  expect(digest(made, compiled)).toBe(whole);
-  expect(digest(made, [{ ...compiled[0]!, text: 'true ' }])).not.toBe(whole);
-  expect(digest({ ...made, rollback: 'none' }, compiled)).not.toBe(whole);
+  expect(computePlanDigest(made, compiled)).toBe(whole);
+  expect(computePlanDigest(made, [{ ...compiled[0]!, text: 'true ' }])).not.toBe(whole);
+  expect(computePlanDigest({ ...made, rollback: 'none' }, compiled)).not.toBe(whole);
 });

@@ -1,14 +1,19 @@
 /** What a person is told who may not: every sentence. */
 import { expect, test } from 'vitest';
-import { authorise, checkChangeWindow, missingReason, type PolicyAction } from '../../src/domain/policy/policy.ts';
-import { accessReason, accessWords } from '../../src/messages/access.ts';
+import {
+  authorize,
+  checkChangeWindow,
+  checkBreakGlassReason,
+  type PolicyAction,
+} from '../../src/domain/policy/policy.ts';
+import { toAccessRefusalReason, formatAccessDenied } from '../../src/messages/access.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
 function told(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {
   const question = { person: aPerson(principal), action, cluster: aCluster(options), requestedBy: 'console:bob' };
-  const verdict = authorise(question);
+  const verdict = authorize(question);
   if (verdict.allowed) return 'allowed';
-  const { text, named } = accessReason(verdict.reason);
+  const { text, named } = toAccessRefusalReason(verdict.reason);
   return named === undefined ? text : `${text} [${named.join(' ')}]`;
 }
 
@@ -52,22 +57,22 @@ test.each<[string, PolicyAction, ClusterOptions, string]>([
 });
 
 test('an approval of what takes break-glass without a reason is told what it takes', () => {
-  expect(missingReason({ strategy: 'unblock-dead-row' }, null)).toEqual({
+  expect(checkBreakGlassReason({ strategy: 'unblock-dead-row' }, null)).toEqual({
     code: 'break-glass-required',
     says: { of: 'takes-glass', what: 'unblock-dead-row' },
   });
-  expect(accessWords({ of: 'takes-glass', what: 'unblock-dead-row' })).toBe(
+  expect(formatAccessDenied({ of: 'takes-glass', what: 'unblock-dead-row' })).toBe(
     'Approving unblock-dead-row takes break-glass, with a reason in words; it is recorded under your name.',
   );
-  expect(missingReason({ strategy: 'sql-live' }, ' ')).not.toBeNull();
-  expect(missingReason({ strategy: 'sql-live' }, null)).toBeNull();
+  expect(checkBreakGlassReason({ strategy: 'sql-live' }, ' ')).not.toBeNull();
+  expect(checkBreakGlassReason({ strategy: 'sql-live' }, null)).toBeNull();
 });
 
 test('outside the change window it is said when the cluster may be changed', () => {
   const changeWindow = { days: ['tue', 'sat'], from: '09:00', to: '12:30', timezone: 'Europe/Vienna' } as const;
   const refusal = checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 23, 4));
   expect(refusal?.code).toBe('outside-change-window');
-  expect(refusal && accessWords(refusal.says)).toMatch(
+  expect(refusal && formatAccessDenied(refusal.says)).toMatch(
     /^Cluster prod may only be changed .*09:00.*12:30.*Europe\/Vienna.*\.$/,
   );
   expect(checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 24, 9))).toBeNull();

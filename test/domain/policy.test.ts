@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import {
-  approvalAction,
-  authorise,
+  getApprovalAction,
+  authorize,
   checkChangeWindow,
   isExpired,
-  missingReason,
+  checkBreakGlassReason,
   type PolicyAction,
 } from '../../src/domain/policy/policy.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
 function ask(principal: string, action: PolicyAction, options: ClusterOptions = {}, groups: readonly string[] = []) {
-  const verdict = authorise({
+  const verdict = authorize({
     person: aPerson(principal, groups),
     action,
     cluster: aCluster(options),
@@ -30,7 +30,7 @@ describe('policy', () => {
   });
 
   test('the refusal says who is named instead', () => {
-    const verdict = authorise({
+    const verdict = authorize({
       person: aPerson('slack:U1'),
       action: 'approve',
       cluster: aCluster(),
@@ -98,13 +98,13 @@ describe('policy', () => {
   });
 
   test('some plans take break-glass and nothing else, and never without words', () => {
-    expect(approvalAction({ strategy: 'patch-in-place' }, null)).toBe('approve');
-    expect(approvalAction({ strategy: 'patch-in-place' }, 'now')).toBe('break-glass');
-    expect(approvalAction({ strategy: 'unblock-dead-row' }, null)).toBe('break-glass');
-    expect(missingReason({ strategy: 'patch-in-place' }, null)).toBeNull();
-    expect(missingReason({ strategy: 'patch-in-place' }, ' ')?.code).toBe('break-glass-required');
-    expect(missingReason({ strategy: 'unblock-dead-row' }, null)?.code).toBe('break-glass-required');
-    expect(missingReason({ strategy: 'unblock-dead-row' }, 'it burnt')).toBeNull();
+    expect(getApprovalAction({ strategy: 'patch-in-place' }, null)).toBe('approve');
+    expect(getApprovalAction({ strategy: 'patch-in-place' }, 'now')).toBe('break-glass');
+    expect(getApprovalAction({ strategy: 'unblock-dead-row' }, null)).toBe('break-glass');
+    expect(checkBreakGlassReason({ strategy: 'patch-in-place' }, null)).toBeNull();
+    expect(checkBreakGlassReason({ strategy: 'patch-in-place' }, ' ')?.code).toBe('break-glass-required');
+    expect(checkBreakGlassReason({ strategy: 'unblock-dead-row' }, null)?.code).toBe('break-glass-required');
+    expect(checkBreakGlassReason({ strategy: 'unblock-dead-row' }, 'it burnt')).toBeNull();
   });
 
   test('an approval expires at its moment, and only while it is pending', () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   RUN_TRANSITIONS,
   STEP_TRANSITIONS,
-  statesBefore,
+  listPredecessorStates,
   transitionRun,
   transitionStep,
 } from '../../src/domain/run/run-machine.ts';
@@ -60,7 +60,7 @@ describe('the run machine', () => {
     fc.assert(
       fc.property(anyRunState, anyRunState, (from, to) => {
         expect(transitionRun(from, to).ok).toBe(RUN_TRANSITIONS[from].includes(to));
-        expect(statesBefore(to).includes(from)).toBe(RUN_TRANSITIONS[from].includes(to));
+        expect(listPredecessorStates(to).includes(from)).toBe(RUN_TRANSITIONS[from].includes(to));
       }),
     );
   });

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import {
   isEnded,
-  openSteps,
+  listOpenSteps,
   RUN_STATES,
-  takesVerdict,
+  acceptsDecision,
   type StepRecord,
   type StepState,
 } from '../../src/domain/run/run.ts';
@@ -46,7 +46,7 @@ test('open is what failed, what is unknown and what was begun, in the order of t
     ['2-start', 'm2', 'failed'],
     ['3-await-ready', 'm1', 'pending'],
   );
-  expect(openSteps(run).map(({ id, member }) => `${id} ${member}`)).toEqual([
+  expect(listOpenSteps(run).map(({ id, member }) => `${id} ${member}`)).toEqual([
     '1-back-up m2',
     '2-start m1',
     '2-start m2',
@@ -71,20 +71,20 @@ describe('a verdict', () => {
   ] as const)('%s', (_, run, step, name, taken) => {
     const member = name === null ? null : requireMemberName(name);
     for (const verdict of ['retry', 'done'] as const)
-      expect(takesVerdict(run(), { verdict, step, member })).toBe(taken);
+      expect(acceptsDecision(run(), { verdict, step, member })).toBe(taken);
   });
 
   test('of no step in particular: a retry is always about something', () => {
     for (const run of [oneOpen(), noneOpen(), allDone()]) {
-      expect(takesVerdict(run, { verdict: 'retry', step: null, member: null })).toBe(true);
+      expect(acceptsDecision(run, { verdict: 'retry', step: null, member: null })).toBe(true);
     }
   });
 
   test('of no step in particular: done takes open steps, or an end at which every step is done', () => {
     const done = { verdict: 'done', step: null, member: null } as const;
-    expect(takesVerdict(oneOpen(), done)).toBe(true);
-    expect(takesVerdict(allDone(), done)).toBe(true);
-    expect(takesVerdict(noneOpen(), done)).toBe(false);
+    expect(acceptsDecision(oneOpen(), done)).toBe(true);
+    expect(acceptsDecision(allDone(), done)).toBe(true);
+    expect(acceptsDecision(noneOpen(), done)).toBe(false);
   });
 
   test('of no step in particular: done takes an end where only tidying up is left, which the end does itself', () => {
@@ -98,6 +98,6 @@ describe('a verdict', () => {
       timeoutMs: 1,
     } as const;
     const done = { verdict: 'done', step: null, member: null } as const;
-    expect(takesVerdict({ ...run, plan: { stages: [{ steps: [step], after: 'verify' }] } }, done)).toBe(true);
+    expect(acceptsDecision({ ...run, plan: { stages: [{ steps: [step], after: 'verify' }] } }, done)).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 /** What steps saw of members, from real plans. */
 import { describe, expect, test } from 'vitest';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { sightingsOf } from '../../src/domain/run/state-observation.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { listStateObservations } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';
 import { downgradedAll, plan, requirePlan } from '../support/planning.ts';
@@ -29,7 +29,7 @@ function done(made: Plan, change: (record: StepRecord) => StepRecord = (record) 
 }
 
 const told = (run: ReturnType<typeof done>) =>
-  sightingsOf(VERBS, run).map(
+  listStateObservations(STEP_TYPES, run).map(
     ({ member, state, at, since }) => `${member} ${state} ${at - BEGAN} since ${since - BEGAN}`,
   );
 

@@ -1,24 +1,24 @@
 /** What approvals are worth after the configuration, or the groups of their givers, have changed. */
 import { describe, expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../src/domain/run/run.ts';
-import { approvalStatusOf, standingOf, type Given } from '../../src/domain/policy/approval-validity.ts';
-import { countWords } from '../../src/messages/access.ts';
+import { toApprovalStatus, evaluateApprovals, type GivenApproval } from '../../src/domain/policy/approval-validity.ts';
+import { formatValidApprovalCount } from '../../src/messages/access.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 
 const RUN = { plan: { strategy: 'patch-in-place' }, requestedBy: 'slack:UASK' } as never;
 const APPROVERS = ['slack:UBEN', 'discord:7', 'slack:group:S1', 'console:carl'];
 
-function given(by: string, groups: readonly string[] = [], changes: Partial<ApprovalRecord> = {}): Given {
+function given(by: string, groups: readonly string[] = [], changes: Partial<ApprovalRecord> = {}): GivenApproval {
   const record = { by, describedAs: by, at: 0, decision: 'approve', reason: null, ...changes } as const;
   return { record, person: aPerson(by, groups) };
 }
 
 type Options = Parameters<typeof aCluster>[0];
 
-function told(options: Options, ...approvals: readonly Given[]): string | null {
+function told(options: Options, ...approvals: readonly GivenApproval[]): string | null {
   const cluster = aCluster({ roles: { approvers: APPROVERS }, ...options });
-  const lapsed = approvalStatusOf(cluster, standingOf(cluster, RUN, approvals)).shortfall;
-  return lapsed && countWords(lapsed);
+  const lapsed = toApprovalStatus(cluster, evaluateApprovals(cluster, RUN, approvals)).shortfall;
+  return lapsed && formatValidApprovalCount(lapsed);
 }
 
 test('count as long as their givers could give them now', () => {
@@ -27,7 +27,7 @@ test('count as long as their givers could give them now', () => {
   expect(told({}, { ...given('slack:UOLD'), person: null })).toBeNull();
 });
 
-describe.each<readonly [string, Options, readonly Given[], string]>([
+describe.each<readonly [string, Options, readonly GivenApproval[], string]>([
   ['who lost the role', { roles: { approvers: [] } }, [given('slack:UBEN')], 'slack:UBEN is no approver of cluster'],
   ['who left the group', {}, [given('slack:UANN')], 'slack:UANN is no approver of cluster'],
   ['a console that does not count now', { approvals: { console: false } }, [given('console:carl')], 'on the console'],

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration } from '../../src/domain/time/duration.ts';
-import { describeDuration } from '../../src/messages/spans.ts';
-import { parseMomentOrSpan } from '../../src/domain/time/parse-time.ts';
-import { spanFaultWords } from '../../src/messages/spans.ts';
+import { formatDuration } from '../../src/messages/spans.ts';
+import { parseTimeOrDuration } from '../../src/domain/time/parse-time.ts';
+import { formatTimeError } from '../../src/messages/spans.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -62,15 +62,15 @@ describe('a span of time', () => {
     ['2h; reboot', 'is no span of time'],
   ])('%j is refused with the reason', (text, why) => {
     const read = parseDuration(text);
-    expect(read.ok ? null : spanFaultWords(read.error)).toBe(why);
+    expect(read.ok ? null : formatTimeError(read.error)).toBe(why);
   });
 
   test('is read again as it is written', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 400 * DAY }), (ms) => {
-        const written = describeDuration(ms);
+        const written = formatDuration(ms);
         const read = parseDuration(written);
-        expect(read.ok && describeDuration(read.value)).toBe(written);
+        expect(read.ok && formatDuration(read.value)).toBe(written);
       }),
     );
   });
@@ -117,7 +117,7 @@ describe('a moment to come', () => {
     ['Fri Dec 18 04:00:00 UTC 2026', '2026-12-18T04:00:00Z'],
     ['Fri, 18 Dec 2026 04:00:00 GMT', '2026-12-18T04:00:00Z'],
   ])('%s', (text, at) => {
-    const read = parseMomentOrSpan(text, NOW, 'next');
+    const read = parseTimeOrDuration(text, NOW, 'next');
     expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
   });
 
@@ -134,8 +134,8 @@ describe('a moment to come', () => {
     ['later', 'is neither a span of time nor a moment'],
     ['90', 'has no unit: 90s, 90m, 90h or 90d'],
   ])('%j is refused with the reason', (text, why) => {
-    const read = parseMomentOrSpan(text, NOW, 'next');
-    expect(read.ok ? null : spanFaultWords(read.error)).toBe(why);
+    const read = parseTimeOrDuration(text, NOW, 'next');
+    expect(read.ok ? null : formatTimeError(read.error)).toBe(why);
   });
 });
 
@@ -148,6 +148,6 @@ test.each([
   ['2026-12-10', '2026-12-10T00:00:00Z'],
   ['24 Dec', '2025-12-24T00:00:00Z'],
 ])('a moment that is over: %s', (text, at) => {
-  const read = parseMomentOrSpan(text, NOW, 'last');
+  const read = parseTimeOrDuration(text, NOW, 'last');
   expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
 });

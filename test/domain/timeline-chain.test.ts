@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonicalJson, sha256 } from '../../src/domain/common/canonical.ts';
 import {
-  canonicalEntry,
-  entryHash,
+  toCanonicalEntry,
+  computeEntryHash,
   GENESIS_HASH,
   verifyChain,
   type UnhashedEntry,
@@ -26,7 +26,7 @@ function chainOf(texts: readonly string[]): TimelineEntry[] {
       text,
       evidence: null,
     };
-    const hash = entryHash(previousHash, entry);
+    const hash = computeEntryHash(previousHash, entry);
     const chained = { ...entry, previousHash, hash };
     previousHash = hash;
     return chained;
@@ -57,7 +57,7 @@ describe('the timeline chain', () => {
     const chain = chainOf(['a', 'b', 'c']);
     expect(verifyChain([chain[0]!, chain[2]!])).toEqual({ kind: 'broken', sequence: 2, reason: 'gap' });
     const forged = { ...chain[1]!, text: 'forged' };
-    const rehashed = { ...forged, hash: entryHash(forged.previousHash, forged) };
+    const rehashed = { ...forged, hash: computeEntryHash(forged.previousHash, forged) };
     expect(verifyChain([chain[0]!, rehashed, chain[2]!])).toEqual({
       kind: 'broken',
       sequence: 3,
@@ -87,7 +87,7 @@ describe('the timeline chain', () => {
           ...(entry.author === undefined ? {} : { author: entry.author.toWellFormed() }),
           ...(entry.link === undefined ? {} : { link: entry.link.toWellFormed() }),
         };
-        expect(canonicalEntry(entry as UnhashedEntry)).toBe(canonicalJson(wellFormed));
+        expect(toCanonicalEntry(entry as UnhashedEntry)).toBe(canonicalJson(wellFormed));
       }),
     );
   });

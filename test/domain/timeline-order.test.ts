@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LATE_MS, lateBy, orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
+import { LATE_THRESHOLD_MS, getRecordingDelayMs, orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, T0 } from '../contract/store-fixtures.ts';
 
@@ -9,7 +9,7 @@ const RECORDED = fc
   .array(fc.record({ ago: fc.integer({ min: 0, max: 5 }), corrects: fc.option(fc.nat({ max: 12 })) }), {
     maxLength: 12,
   })
-  .map((all) => all.map(({ ago, corrects }, index) => entryOf(index + 1, ago * LATE_MS, corrects)));
+  .map((all) => all.map(({ ago, corrects }, index) => entryOf(index + 1, ago * LATE_THRESHOLD_MS, corrects)));
 
 function entryOf(sequence: number, ago: number, corrects: number | null): TimelineEntry {
   const recordedAt = T0 + sequence * 10;
@@ -71,6 +71,6 @@ test('a correction is named at what it corrects, which stays; nothing corrects w
 });
 
 test('a late entry says how late it was', () => {
-  expect(lateBy({ happenedAt: T0, recordedAt: T0 + LATE_MS })).toBe(LATE_MS);
-  expect(lateBy({ happenedAt: T0, recordedAt: T0 + LATE_MS - 1 })).toBeNull();
+  expect(getRecordingDelayMs({ happenedAt: T0, recordedAt: T0 + LATE_THRESHOLD_MS })).toBe(LATE_THRESHOLD_MS);
+  expect(getRecordingDelayMs({ happenedAt: T0, recordedAt: T0 + LATE_THRESHOLD_MS - 1 })).toBeNull();
 });

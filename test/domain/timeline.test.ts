@@ -1,16 +1,16 @@
 /** What only some entries of the timeline have, in which order entries are read, and how their numbers are said. */
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { entryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
+import { computeEntryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import { orderTimeline } from '../../src/domain/timeline/timeline-order.ts';
 import {
-  BREAK_GLASS_MARK,
-  extrasOf,
+  BREAK_GLASS_PREFIX,
+  pickExtras,
   type TimelineEntry,
   type TimelineExtras,
 } from '../../src/domain/timeline/timeline.ts';
 import { anEntry } from '../support/entry.ts';
-import { entryNumbersWords } from '../../src/messages/entries.ts';
+import { formatEntryNumbers } from '../../src/messages/entries.ts';
 
 function entry(sequence: number, parts: Partial<TimelineEntry> = {}): TimelineEntry {
   return anEntry({ sequence, ...parts });
@@ -30,24 +30,24 @@ const EXTRAS: TimelineExtras = {
 
 describe('what only some entries have', () => {
   test('is absent where there is none, and never undefined', () => {
-    expect(Object.keys(extrasOf(entry(1)))).toEqual([]);
+    expect(Object.keys(pickExtras(entry(1)))).toEqual([]);
     for (const [key, value] of Object.entries(EXTRAS)) {
-      expect(Object.entries(extrasOf({ [key]: value })), key).toEqual([[key, value]]);
+      expect(Object.entries(pickExtras({ [key]: value })), key).toEqual([[key, value]]);
     }
   });
 
   test('is there as it is, also a zero, an empty list and an empty text', () => {
-    expect(extrasOf({ ...entry(1), ...EXTRAS })).toStrictEqual(EXTRAS);
+    expect(pickExtras({ ...entry(1), ...EXTRAS })).toStrictEqual(EXTRAS);
   });
 
   test.each(Object.entries(EXTRAS))('is covered by the chain: %s', (key, value) => {
     const plain = entry(1, { members: [requireMemberName('m1')] });
-    expect(entryHash(GENESIS_HASH, { ...plain, [key]: value })).not.toBe(entryHash(GENESIS_HASH, plain));
+    expect(computeEntryHash(GENESIS_HASH, { ...plain, [key]: value })).not.toBe(computeEntryHash(GENESIS_HASH, plain));
   });
 
   test('that a person wrote is made of whole characters', () => {
     const broken = `x\ud800`;
-    expect(extrasOf({ author: broken, link: broken })).toEqual({ author: 'x\ufffd', link: 'x\ufffd' });
+    expect(pickExtras({ author: broken, link: broken })).toEqual({ author: 'x\ufffd', link: 'x\ufffd' });
   });
 });
 
@@ -84,9 +84,9 @@ test.each([
   [[4, 5, 6, 7, 9], 'entries 4…7 and 9'],
   [[1, 3, 4, 6, 9, 10], 'entries 1, 3…4, 6 and 9…10'],
 ])('the numbers %j are said as "%s"', (numbers, words) => {
-  expect(entryNumbersWords(numbers)).toBe(words);
+  expect(formatEntryNumbers(numbers)).toBe(words);
 });
 
 test('a break-glass approval is marked so that nobody overlooks it', () => {
-  expect(BREAK_GLASS_MARK).toBe('BREAK-GLASS');
+  expect(BREAK_GLASS_PREFIX).toBe('BREAK-GLASS');
 });

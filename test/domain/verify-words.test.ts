@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { beginHistory, foldHistory, judgeEnd } from '../../src/domain/verification/index.ts';
-import type { Unmet } from '../../src/domain/verification/types.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../../src/domain/verification/index.ts';
+import type { UnmetCondition } from '../../src/domain/verification/types.ts';
 import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
-import { unmetWords } from '../../src/messages/runs/end.ts';
+import { formatVerificationFailure } from '../../src/messages/runs/end.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import { downgradedAll, plan, requirePlan, stoppedAll } from '../support/planning.ts';
@@ -30,17 +30,24 @@ function look(onM2: Partial<MemberFacts> = {}, spec: Partial<ObservationSpec> = 
 function verificationGolden(second: ClusterObservation, before: ClusterObservation): Golden {
   const made = requirePlan(plan(before));
   const pids = { m1: 1000, m2: 1001, m3: 1002 };
-  let history = beginHistory({ heartbeats: { m1: 1, m2: 1, m3: 1 }, pids });
-  let unmet: readonly Unmet[] = [];
+  let history = createVerifyHistory({ heartbeats: { m1: 1, m2: 1, m3: 1 }, pids });
+  let unmet: readonly UnmetCondition[] = [];
   for (const observation of [look(INSTANCES), second]) {
     const diagnosis = diagnose(observation, RELEASES);
-    history = foldHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = judgeEnd({ verbs: VERBS, plan: made, observation, diagnosis, history, settingsAreBack: true });
+    history = updateVerifyHistory(history, observation, diagnosis, made.baseline.targets);
+    const judged = verifyFinalState({
+      stepTypes: STEP_TYPES,
+      plan: made,
+      observation,
+      diagnosis,
+      history,
+      settingsAreBack: true,
+    });
     unmet = judged.unmet;
   }
   return {
     decisions: unmet.map((one) => JSON.stringify(one)),
-    messages: unmet.map((one) => [one.code, unmetWords(one)]),
+    messages: unmet.map((one) => [one.code, formatVerificationFailure(one)]),
   };
 }
 

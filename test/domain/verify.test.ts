@@ -3,14 +3,14 @@ import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import {
-  beginHistory,
-  foldHistory,
-  judgeEnd,
-  startRecordOf,
-  verifyLimitMs,
+  createVerifyHistory,
+  updateVerifyHistory,
+  verifyFinalState,
+  buildStartRecord,
+  computeVerifyTimeoutMs,
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import {
@@ -50,12 +50,12 @@ function look({ heartbeat = NOW, onM2 = {}, row = {}, spec = {} }: Look = {}): C
 
 /** The codes that are unmet after these looks, of the last one. */
 function unmetAfter(looks: readonly ClusterObservation[], made: Plan = aPlan(), start = START): readonly string[] {
-  let history = beginHistory(start);
+  let history = createVerifyHistory(start);
   let codes: readonly string[] = ['no look'];
   for (const observation of looks) {
     const diagnosis = diagnose(observation, RELEASES);
-    history = foldHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = judgeEnd({ verbs: VERBS, plan: made, observation, diagnosis, history });
+    history = updateVerifyHistory(history, observation, diagnosis, made.baseline.targets);
+    const judged = verifyFinalState({ stepTypes: STEP_TYPES, plan: made, observation, diagnosis, history });
     expect(judged.met).toBe(judged.unmet.length === 0);
     codes = judged.unmet.map(({ code }) => code);
   }
@@ -194,16 +194,16 @@ describe('the end of a run', () => {
 
 test('the start record keeps the heartbeats and the processes of before', () => {
   const observation = look();
-  expect(startRecordOf(observation, diagnose(observation, RELEASES))).toEqual({
+  expect(buildStartRecord(observation, diagnose(observation, RELEASES))).toEqual({
     heartbeats: { m1: NOW, m2: NOW, m3: NOW },
     pids: { m1: 1000, m2: 1001, m3: 1002 },
   });
 });
 
 test('the limit follows the cluster’s own threshold', () => {
-  expect(verifyLimitMs(look())).toBe(40_000);
+  expect(computeVerifyTimeoutMs(look())).toBe(40_000);
   const settings = { offlineThresholdS: 60, healingThresholdS: null, shutdownTimeoutMin: null };
-  expect(verifyLimitMs(look({ onM2: { settings } }))).toBe(100_000);
+  expect(computeVerifyTimeoutMs(look({ onM2: { settings } }))).toBe(100_000);
 });
 
 describe('the end of a run that corrects rows while the members run different LXD', () => {

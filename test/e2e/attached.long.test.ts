@@ -1,7 +1,7 @@
 /** A recovery at a terminal beside the service, while the chat in which it was asked for is gone. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { readVersion } from '../../src/cli/version.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { closeAll, clustersFor, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 import { openWindow } from './support/window.ts';
@@ -12,7 +12,7 @@ afterEach(() => closeAll(cleanup));
 describe.skipIf(process.platform !== 'linux')('a terminal beside the service', () => {
   test('approves what was asked for in the chat, and its card lives there', async () => {
     const folder = makeTemporaryDirectory();
-    const rehearsal = await runRehearsal({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+    const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
     cleanup.push(async () => {
       await rehearsal.close();
       folder.remove();

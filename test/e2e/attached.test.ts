@@ -4,7 +4,7 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readVersion } from '../../src/cli/version.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import { only } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';
@@ -30,7 +30,7 @@ const as = (person: string, ...more: readonly string[]): readonly string[] => [
 describe.skipIf(process.platform !== 'linux')('a console beside the service', { tags: 'long' }, () => {
   beforeAll(async () => {
     const folder = makeTemporaryDirectory();
-    const rehearsal = await runRehearsal({ scenario: 'stopped-all', dir: folder.path, idleMs: 0 });
+    const rehearsal = await runSimulator({ scenario: 'stopped-all', dir: folder.path, idleMs: 0 });
     cleanup.push(async () => {
       await rehearsal.close();
       folder.remove();

@@ -1,6 +1,6 @@
 /** The built command line as a child process: what a person or another program gets. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { Data } from '../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../src/domain/json-output.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import type { Line } from '../app/world.ts';
 import { ROOT, CLI } from '../support/build.ts';
@@ -66,6 +66,6 @@ export function linesOf(ended: Ended): readonly Line[] {
     .map((line) => LINE_SCHEMA.parse(JSON.parse(line)) as Line);
 }
 
-export function kindsOf(lines: readonly Line[]): readonly Data['kind'][] {
+export function kindsOf(lines: readonly Line[]): readonly JsonOutput['kind'][] {
   return lines.flatMap((line) => (line.data === null ? [] : [line.data.kind]));
 }

@@ -2,7 +2,7 @@
 import { describe, expect } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stopRehearsal } from '../../src/simulator/ensure.ts';
+import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { only, dataOf } from '../app/world.ts';
 import { launch, linesOf, run } from './cli.ts';
 import { scene } from './support/scene.ts';
@@ -69,6 +69,6 @@ describe.skipIf(process.platform !== 'linux')('the console with a rehearsal clus
     tour.child.kill('SIGINT');
     expect((await tour.ended).code).toBe(130);
     const [stamp = ''] = readdirSync(join(home.path, 'demo'));
-    expect(await stopRehearsal(join(home.path, 'demo', stamp, 'rehearsal'))).toBe(false);
+    expect(await stopSimulator(join(home.path, 'demo', stamp, 'rehearsal'))).toBe(false);
   });
 });

@@ -1,7 +1,7 @@
 /** The built console, as people and programs use it: pipes, JSON lines, exit codes. What takes a cluster apart is in console.long.test.ts. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { join } from 'node:path';
-import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
+import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { only, dataOf } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';
@@ -65,10 +65,10 @@ describe.skipIf(!linux)('the console with a rehearsal cluster of its own', { tag
 /** These only read, so one cluster is enough: healthy, but for the host key of one member. */
 describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'long' }, () => {
   const folder = makeTemporaryDirectory();
-  let cluster: Rehearsal;
+  let cluster: Simulator;
 
   beforeAll(async () => {
-    cluster = await runRehearsal({ scenario: 'host-key-changed', dir: folder.path, idleMs: 0 });
+    cluster = await runSimulator({ scenario: 'host-key-changed', dir: folder.path, idleMs: 0 });
   });
 
   afterAll(async () => {

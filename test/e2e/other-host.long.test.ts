@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { kindsOf, launch, linesOf, run } from './cli.ts';
 import { closeAll, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
@@ -25,7 +25,7 @@ describe.skipIf(process.platform !== 'linux')('the volume of a service that was 
     const folder = makeTemporaryDirectory();
     cleanup.push(async () => folder.remove());
     const texts: string[] = [];
-    const rehearsal = await runRehearsal({
+    const rehearsal = await runSimulator({
       scenario: 'downgraded-all',
       dir: join(folder.path, 'rehearsal'),
       idleMs: 0,

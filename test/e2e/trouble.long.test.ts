@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import type { DiscordServer } from '../support/discord/server.ts';
 import type { SlackServer } from '../support/slack/server.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -23,7 +23,7 @@ afterEach(() => closeAll(cleanup));
 
 async function rehearse(platform: 'slack' | 'discord'): Promise<readonly ClusterConfig[]> {
   const folder = makeTemporaryDirectory();
-  const rehearsal = await runRehearsal({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+  const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
   cleanup.push(async () => {
     await rehearsal.close();
     folder.remove();

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stopRehearsal } from '../../src/simulator/ensure.ts';
+import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { only } from '../app/world.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { launch, linesOf, run, type Ended } from './cli.ts';
@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 
 afterEach(async () => {
-  await stopRehearsal(join(home.path, 'rehearsal'));
+  await stopSimulator(join(home.path, 'rehearsal'));
   home.remove();
 });
 

@@ -1,6 +1,6 @@
 /** One Lockstep on Slack and Discord at once: a request here, an approval there; two clicks at one moment; one platform that is down. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import {
   closeAll,
@@ -19,7 +19,7 @@ afterEach(() => closeAll(cleanup));
 
 async function rehearse(): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const rehearsal = await runRehearsal({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+  const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
   cleanup.push(async () => {
     await rehearsal.close();
     folder.remove();

@@ -6,7 +6,7 @@ import { aRig, type Rig } from '../support/engine.ts';
 import { NOW } from '../support/observation.ts';
 import { RUN } from '../support/planning.ts';
 import { whyOf } from '../support/why.ts';
-import { headOf } from '../../src/messages/cards/run.ts';
+import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 
 const HOUR = 3_600_000;
 const STARTS = NOW + 30 * HOUR;
@@ -99,7 +99,7 @@ describe('if its approval no longer counts', () => {
     const rig = await appointed();
     expect(await rig.runner.reviewScheduled()).toEqual([]);
     const [run] = await rig.restart({ checkApprovals: lapsed }).reviewScheduled();
-    expect([run.state, headOf(run)]).toEqual(['stale', 'not started, its approval no longer counts']);
+    expect([run.state, formatRunHeadline(run)]).toEqual(['stale', 'not started, its approval no longer counts']);
   });
 
   test('it ends an hour before its time, instead of the reminder', async () => {

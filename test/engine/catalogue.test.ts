@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { LXD_CATALOGUE } from '../../src/engine/step-catalog.ts';
+import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { reasonInWords } from '../../src/messages/runs/reasons.ts';
-import { stepWords } from '../../src/messages/runs/step.ts';
+import { explainStepReason } from '../../src/messages/runs/reasons.ts';
+import { formatStepNote } from '../../src/messages/runs/step.ts';
 import { observationOf, three } from '../support/observation.ts';
 import {
   downgradedAll,
@@ -44,7 +44,7 @@ describe('the catalogue', () => {
     expect(new Set(steps.map(({ call }) => call.kind)).size).toBe(15);
     for (const step of steps) {
       expect(compileStep(step).length, step.id).toBeGreaterThan(100);
-      expect(LXD_CATALOGUE.lookText(step).length, step.id).toBeGreaterThan(100);
+      expect(LXD_STEP_CATALOG.buildCheckScript(step).length, step.id).toBeGreaterThan(100);
     }
   });
 
@@ -64,16 +64,16 @@ describe('the catalogue', () => {
     ['waiting', 7, 'failed'],
   ])('reads %s as a verdict', (status, code, verdict) => {
     const said = bytes(`noise\nlockstep-result write-patch status=${status} deadline=1\n`);
-    expect(LXD_CATALOGUE.readStep(patchStep, said, code).kind).toBe(verdict);
+    expect(LXD_STEP_CATALOG.readStep(patchStep, said, code).kind).toBe(verdict);
   });
 
   test('takes what it does not understand for unknown, never for success', () => {
     const done = bytes('lockstep-result write-patch status=done\n');
-    expect(LXD_CATALOGUE.readStep(patchStep, done, 5).kind).toBe('unknown');
-    expect(LXD_CATALOGUE.readStep(patchStep, bytes(''), 0).kind).toBe('unknown');
-    expect(LXD_CATALOGUE.readStep(patchStep, bytes(''), 124).kind).toBe('unknown');
-    expect(LXD_CATALOGUE.readLook(patchStep, bytes(''), 0).kind).toBe('unknown');
-    expect(LXD_CATALOGUE.readLook(patchStep, done, 0).kind).toBe('done');
+    expect(LXD_STEP_CATALOG.readStep(patchStep, done, 5).kind).toBe('unknown');
+    expect(LXD_STEP_CATALOG.readStep(patchStep, bytes(''), 0).kind).toBe('unknown');
+    expect(LXD_STEP_CATALOG.readStep(patchStep, bytes(''), 124).kind).toBe('unknown');
+    expect(LXD_STEP_CATALOG.readCheck(patchStep, bytes(''), 0).kind).toBe('unknown');
+    expect(LXD_STEP_CATALOG.readCheck(patchStep, done, 0).kind).toBe('done');
   });
 });
 
@@ -83,19 +83,19 @@ describe('why a step ended', () => {
       steps.flatMap((step) => [...compileStep(step).matchAll(/reason=([a-z0-9-]+)/g)].map(([, word]) => word ?? '')),
     );
     expect(reasons.size).toBeGreaterThan(30);
-    expect([...reasons].filter((reason) => reasonInWords(reason) === null)).toEqual([]);
+    expect([...reasons].filter((reason) => explainStepReason(reason) === null)).toEqual([]);
   });
 
   test('keeps the word of the text beside it', () => {
     const write = steps.find(({ call }) => call.kind === 'write-patch');
     if (write === undefined) throw new Error('no plan writes a patch');
     const said = new TextEncoder().encode('lockstep-result write-patch status=failed reason=notes\n');
-    const { kind, note } = LXD_CATALOGUE.readStep(write, said, 5);
+    const { kind, note } = LXD_STEP_CATALOG.readStep(write, said, 5);
     expect({ kind, note }).toEqual({
       kind: 'failed',
       note: { code: 'answer', status: 'failed', values: { reason: 'notes' } },
     });
-    expect(stepWords(note)).toBe(
+    expect(formatStepNote(note)).toBe(
       'the notes of this run could not be written on the member; its disk may be full or read-only (reason=notes)',
     );
   });

@@ -1,8 +1,8 @@
 /** A run and its markers: taken before anything else, renewed, given back at every end; somebody else's are never touched. */
 import { describe, expect, test } from 'vitest';
-import { digest } from '../../src/domain/plan/digest.ts';
+import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { newRun } from '../../src/domain/run/new-run.ts';
+import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aRig, aRigWithOneFile, type Rig } from '../support/engine.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
@@ -154,10 +154,17 @@ describe('a cluster that another installation takes over while its run is under 
     const holder = { installation: 'here', run: RUN, by: 'alice', since: null, until: 0, members: [] };
     const taking = { ...plan, takesOver: [{ ...holder, planned: null, healingS: null, traces: [] }] };
     const store = createMemoryStore();
-    const steps = newRun({ ...old, plan, compiled, expiresMs: 1 }).steps;
-    const run = { ...old, steps, plan: taking, compiled, digest: digest(taking, compiled), state: 'approved' } as const;
+    const steps = createRun({ ...old, plan, compiled, expiresMs: 1 }).steps;
+    const run = {
+      ...old,
+      steps,
+      plan: taking,
+      compiled,
+      digest: computePlanDigest(taking, compiled),
+      state: 'approved',
+    } as const;
     await store.draftRun({ run, actions: [], cards: [], entries: [] });
-    return rig.restart({ store, markers: rig.markers.of('there') }).start(NEXT);
+    return rig.restart({ store, leaseClient: rig.markers.of('there') }).start(NEXT);
   }
 
   test.each([

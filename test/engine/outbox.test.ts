@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createOutbox } from '../../src/outbox/outbox.ts';
-import type { Address, ChatPort, Delivery, Rendered } from '../../src/ports/chat.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../src/ports/chat.ts';
 import type { CardSubject, Store } from '../../src/ports/store.ts';
 import { aCard, aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.ts';
 import { SILENT } from '../support/silent-log.ts';
@@ -20,23 +20,23 @@ interface Bench {
   readonly time: FakeTime;
   readonly calls: Call[];
   /** Answers of the chat, in order; delivered when there is none. */
-  readonly answers: Delivery[];
+  readonly answers: DeliveryResult[];
   /** What happens before the chat answers. */
   during: (() => Promise<void>) | null;
   readonly outbox: ReturnType<typeof createOutbox>;
 }
 
-async function aBench(render?: (subject: CardSubject) => Promise<Rendered | null>): Promise<Bench> {
+async function aBench(render?: (subject: CardSubject) => Promise<RenderedMessage | null>): Promise<Bench> {
   const store = createMemoryStore();
   const time = createFakeTime(0);
   const calls: Call[] = [];
-  const answers: Delivery[] = [];
+  const answers: DeliveryResult[] = [];
   const answer = async (
     verb: Call['verb'],
     thread: string | null,
-    { message }: Rendered,
+    { message }: RenderedMessage,
     id: string,
-  ): Promise<Delivery> => {
+  ): Promise<DeliveryResult> => {
     calls.push({ verb, at: time.clock.nowMs(), thread, text: message.summary });
     const before = bench.during;
     bench.during = null;
@@ -48,7 +48,7 @@ async function aBench(render?: (subject: CardSubject) => Promise<Rendered | null
     post: (address: Address, rendered, nonce) => answer('post', address.thread, rendered, nonce),
     edit: (address, id, rendered) => answer('edit', address.thread, rendered, id.slice(2)),
   };
-  const plain = async (subject: CardSubject): Promise<Rendered> => {
+  const plain = async (subject: CardSubject): Promise<RenderedMessage> => {
     const run = subject.kind === 'run' ? await store.findRun(subject.run) : null;
     const done = run?.steps.map(({ state }) => state).join(' ') ?? 'line';
     return {
@@ -169,7 +169,7 @@ describe('the outbox', () => {
     expect(gaps).toEqual([1_000, 2_000, 4_000, 30_000]);
   });
 
-  const BLOCKED: Delivery = { kind: 'blocked', reason: 'not_in_channel' };
+  const BLOCKED: DeliveryResult = { kind: 'blocked', reason: 'not_in_channel' };
 
   test('what a person has to mend is tried again slowly, and holds nobody up', async () => {
     const bench = await aBench();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { prunable } from '../../src/engine/completion/prune-backups.ts';
+import { listPrunableRuns } from '../../src/engine/completion/prune-backups.ts';
 import { aRig, type Rig } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
 
@@ -26,7 +26,7 @@ describe('backups that policy lets go', () => {
       aged(60, 'r000060'),
     ]);
     const ids = (policy = POLICY): readonly string[] =>
-      prunable(runs, requireRunId('r000000'), policy, now).map(({ id }) => id);
+      listPrunableRuns(runs, requireRunId('r000000'), policy, now).map(({ id }) => id);
     expect(ids()).toEqual(['r000060', 'r000050']);
     expect(ids({ ...POLICY, keep: 5 })).toEqual([]);
     expect(ids({ keep: 1, olderThanMs: 45 * DAY_MS })).toEqual(['r000060', 'r000050']);
@@ -36,7 +36,7 @@ describe('backups that policy lets go', () => {
   test('are never those of a run that has not ended', async () => {
     const now = (await aged(0, 'r000000')).createdAt;
     const paused = await aged(90, 'r000090', { state: 'paused', endedAt: null });
-    expect(prunable([paused], requireRunId('r000000'), { ...POLICY, keep: 1 }, now)).toEqual([]);
+    expect(listPrunableRuns([paused], requireRunId('r000000'), { ...POLICY, keep: 1 }, now)).toEqual([]);
   });
 });
 

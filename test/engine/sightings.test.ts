@@ -1,8 +1,8 @@
 /** What a run proved of members is on record as what a look sees is, and the next look goes on from there. */
 import { expect, test } from 'vitest';
-import { recordLook } from '../../src/app/status/findings-memory.ts';
+import { recordProbe } from '../../src/app/status/findings-memory.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
-import { lanesOf } from '../../src/domain/timeline/lanes.ts';
+import { buildSwimlanes } from '../../src/domain/timeline/lanes.ts';
 import { aSubject } from '../report/subjects.ts';
 import { aCluster } from '../support/cluster.ts';
 import { aRig, type Rig } from '../support/engine.ts';
@@ -14,12 +14,12 @@ const CLUSTER = aCluster();
 
 async function look({ world, store, time }: Rig): Promise<void> {
   const observation = await world.prober.probe(CLUSTER);
-  await recordLook({ store, clock: time.clock }, CLUSTER, diagnose(observation, RELEASES), observation);
+  await recordProbe({ store, clock: time.clock }, CLUSTER, diagnose(observation, RELEASES), observation);
 }
 
 /** What it did from look to look, in s since the first: `crash-looping 0`. */
 async function told({ store }: Rig, member: string, begun: number): Promise<readonly string[]> {
-  const [lane] = lanesOf(aSubject(await store.listTimeline({}), { members: [member] }));
+  const [lane] = buildSwimlanes(aSubject(await store.listTimeline({}), { members: [member] }));
   return (lane?.segments ?? []).map(({ state, from }) => `${state} ${(from - begun) / 1000}`);
 }
 
@@ -66,6 +66,6 @@ test('a look that began before the run saw the member ready does not take that b
   rig.time.advance(12_000);
   await rig.runner.start(RUN);
   const late = { ...early, endedAt: rig.time.clock.nowMs() };
-  await recordLook({ store: rig.store, clock: rig.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
+  await recordProbe({ store: rig.store, clock: rig.time.clock }, CLUSTER, diagnose(late, RELEASES), late);
   expect(await told(rig, 'm2', begun)).toEqual(['crash-looping 0', 'serving 12']);
 });

@@ -1,8 +1,8 @@
 /** What the members' answers to the marker's texts mean, one by one and together. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { runWords } from '../../src/messages/runs/run.ts';
-import { createMarkers, type Markers } from '../../src/engine/lease/client.ts';
+import { formatRunEvents } from '../../src/messages/runs/run.ts';
+import { createLeaseClient, type LeaseClient } from '../../src/engine/lease/client.ts';
 import type { ExecOutcome } from '../../src/ports/transport.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createFakeTime } from '../support/fake-clock.ts';
@@ -27,7 +27,7 @@ const ours = said('take-marker status=foreign reason=held installation=bbbb run=
 
 /** Each member gives its answers in order, the last one again and again. */
 function markersOver(answers: Readonly<Record<string, readonly ExecOutcome[]>>): {
-  readonly markers: Markers;
+  readonly markers: LeaseClient;
   readonly asked: string[];
 } {
   const { clock, timers } = createFakeTime();
@@ -41,48 +41,50 @@ function markersOver(answers: Readonly<Record<string, readonly ExecOutcome[]>>):
     },
     close: async () => undefined,
   };
-  return { markers: createMarkers({ transport, clock, timers, installation: 'bbbb' }), asked };
+  return { markers: createLeaseClient({ transport, clock, timers, installation: 'bbbb' }), asked };
 }
 
-const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, isOver: async () => null };
+const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, findEndedRun: async () => null };
 
 test('placed on all: held until the earliest deadline', async () => {
   const sooner = said('take-marker status=done how=taken-over now=1000 until=1900', 0);
   const { markers } = markersOver({ m1: [placed], m2: [sooner], m3: [placed] });
-  const answer = await markers.take(claim);
+  const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'held', takenOver: ['m2'], silent: [] });
 });
 
 test('placed on one, somebody else’s on another, no answer from the third: refused, and it says who', async () => {
   const { markers, asked } = markersOver({ m1: [placed], m2: [theirs], m3: [LOST] });
-  const answer = await markers.take(claim);
+  const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'refused' });
-  expect(answer.kind === 'refused' && runWords(answer.reasons)).toContain('aaaa0000aaaa0000 for its run r999999');
+  expect(answer.kind === 'refused' && formatRunEvents(answer.reasons)).toContain(
+    'aaaa0000aaaa0000 for its run r999999',
+  );
   // A lost answer is asked for again, since the text finds its own marker; not more than three times.
   expect(asked.filter((name) => name === 'm3')).toHaveLength(3);
 });
 
 test('a lost answer that comes at the second time counts', async () => {
   const { markers } = markersOver({ m1: [LOST, placed], m2: [placed], m3: [placed] });
-  expect(await markers.take(claim)).toMatchObject({ kind: 'held', silent: [] });
+  expect(await markers.acquire(claim)).toMatchObject({ kind: 'held', silent: [] });
 });
 
 test('a member that can not be reached is named, and no conflict', async () => {
   const { markers, asked } = markersOver({ m1: [placed], m2: [NO_ROUTE], m3: [placed] });
-  expect(await markers.take(claim)).toMatchObject({ kind: 'held', silent: ['m2'] });
+  expect(await markers.acquire(claim)).toMatchObject({ kind: 'held', silent: ['m2'] });
   expect(asked.filter((name) => name === 'm2')).toHaveLength(1);
 });
 
 test('a marker of this installation gives way only when its run is known to have ended', async () => {
   const going = markersOver({ m1: [ours, placed], m2: [placed], m3: [placed] });
-  expect((await going.markers.take(claim)).kind).toBe('refused');
+  expect((await going.markers.acquire(claim)).kind).toBe('refused');
   const over = markersOver({ m1: [ours, placed], m2: [placed], m3: [placed] });
   const isOver = async (id: string) => (id === 'r000007' ? requireRunId(id) : null);
-  expect((await over.markers.take({ ...claim, isOver })).kind).toBe('held');
+  expect((await over.markers.acquire({ ...claim, findEndedRun: isOver })).kind).toBe('held');
 });
 
 test('what could not be taken away is named', async () => {
   const gone = said('drop-marker status=done', 0);
   const { markers } = markersOver({ m1: [gone], m2: [LOST], m3: [gone] });
-  expect(await markers.drop(cluster, members, run)).toEqual(['m2']);
+  expect(await markers.release(cluster, members, run)).toEqual(['m2']);
 });

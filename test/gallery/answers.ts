@@ -1,5 +1,5 @@
 /** The fake cluster under the texts that the app really compiles, with answers that take time and say something. */
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { FakeTime } from '../support/fake-clock.ts';
@@ -16,7 +16,7 @@ export function overCompiled(transport: Transport, store: Store): Transport {
   };
 }
 
-async function callOf(store: Store, member: string, text: string): Promise<StepCall | null> {
+async function callOf(store: Store, member: string, text: string): Promise<StepParams | null> {
   for (const run of await store.listRuns({})) {
     const compiled = run.compiled.find((step) => step.member === member && step.text === text);
     const steps = run.plan.stages.flatMap((stage) => stage.steps);

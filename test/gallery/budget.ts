@@ -1,6 +1,6 @@
 /** How many lines a card takes on a phone, from the first line to the buttons, and how many it may take. */
 import { assertNever } from '../../src/domain/common/assert-never.ts';
-import { linesOf, MOST_LINES } from '../../src/chat/budget.ts';
+import { countPhoneLines, MAX_CARD_LINES } from '../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../src/chat/message.ts';
 import { gridLines, listItem } from '../../src/chat/table.ts';
 import { shortTime } from '../../src/messages/cards/values.ts';
@@ -11,13 +11,13 @@ import type { Picture } from './picture.ts';
 const GRID_WIDTH = 36;
 
 const BUDGET_OF: Readonly<Record<string, number>> = {
-  statusMessage: MOST_LINES.status,
-  incidentMessage: MOST_LINES.incident,
-  planMessage: MOST_LINES.plan,
-  runMessage: MOST_LINES.run,
-  milestoneMessage: MOST_LINES.milestone,
-  refusalMessage: MOST_LINES.refusal,
-  doctorMessage: MOST_LINES.doctor,
+  statusMessage: MAX_CARD_LINES.status,
+  incidentMessage: MAX_CARD_LINES.incident,
+  planMessage: MAX_CARD_LINES.plan,
+  runMessage: MAX_CARD_LINES.run,
+  milestoneMessage: MAX_CARD_LINES.milestone,
+  refusalMessage: MAX_CARD_LINES.refusal,
+  doctorMessage: MAX_CARD_LINES.doctor,
 };
 
 /** Null for what is read at length: lists, files, explanations. */
@@ -26,20 +26,20 @@ export function budgetOf({ views }: Pick<Picture, 'views'>): number | null {
 }
 
 export function phoneLines({ blocks, summary }: Message): number {
-  if (blocks.length === 0) return linesOf(`🟢 ${summary}`);
+  if (blocks.length === 0) return countPhoneLines(`🟢 ${summary}`);
   return blocks.reduce((sum, block, index) => sum + linesOfBlock(block, index === 0), 0);
 }
 
 function linesOfBlock(block: Block, isFirst: boolean): number {
   switch (block.kind) {
     case 'heading':
-      return linesOf(isFirst ? `🟢 ${block.text}` : block.text);
+      return countPhoneLines(isFirst ? `🟢 ${block.text}` : block.text);
     case 'text':
     case 'note':
-      return linesOf(block.parts.map(wordsOf).join(''));
+      return countPhoneLines(block.parts.map(wordsOf).join(''));
     case 'fields':
       return block.fields.reduce(
-        (sum, { label, value }) => sum + linesOf(`${label} ${value.map(wordsOf).join('')}`),
+        (sum, { label, value }) => sum + countPhoneLines(`${label} ${value.map(wordsOf).join('')}`),
         0,
       );
     case 'table':
@@ -57,7 +57,7 @@ function linesOfBlock(block: Block, isFirst: boolean): number {
 function tableLines(columns: readonly string[], rows: readonly (readonly string[])[]): number {
   const grid = gridLines(columns, rows, GRID_WIDTH);
   if (grid !== null) return grid.length;
-  const lines = rows.map((row) => listItem(columns, row)).map(({ head, rest }) => linesOf(`${head} ${rest}`));
+  const lines = rows.map((row) => listItem(columns, row)).map(({ head, rest }) => countPhoneLines(`${head} ${rest}`));
   return lines.reduce((sum, each) => sum + each, columns.some((name) => name !== '') ? 1 : 0);
 }
 

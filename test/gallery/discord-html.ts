@@ -2,8 +2,8 @@
  * A payload of the Discord adapter → HTML that looks like Discord: content, embeds with their colour, rows of buttons. Reads the
  * payload alone, as Discord does.
  */
-import { readStep } from '../../src/adapters/discord/buttons.ts';
-import { renderPayload, type Payload } from '../../src/adapters/discord/render.ts';
+import { parseCustomId } from '../../src/adapters/discord/buttons.ts';
+import { renderPayload, type DiscordPayload } from '../../src/adapters/discord/render.ts';
 import { PICTURED_AT } from './looking.ts';
 import { element, escapeHtml, replacePieces } from './html.ts';
 import { nameOf } from './people.ts';
@@ -22,27 +22,27 @@ export function discordBody(picture: Picture): string {
 /** What a click on a button asks first. */
 export function discordQuestions(picture: Picture): readonly string[] {
   return picture.rendered.message.actions.flatMap(({ label, confirm, ask, token }) => {
-    const shown = buttonsOf(renderPayload(picture.rendered)).find(({ id }) => readStep(id).token === token);
+    const shown = buttonsOf(renderPayload(picture.rendered)).find(({ id }) => parseCustomId(id).token === token);
     if (shown === undefined || shown.id === token) return [];
     if (confirm !== null) return [escapeHtml(`${label} → only to you: “${confirm.title} ${confirm.text}”`)];
     return ask === undefined ? [] : [escapeHtml(`${label} → a form “${ask.title}”: ${ask.label}`)];
   });
 }
 
-function buttonsOf(payload: Payload): readonly { readonly id: string }[] {
+function buttonsOf(payload: DiscordPayload): readonly { readonly id: string }[] {
   return payload.components.flatMap(({ components }) =>
     components.flatMap((button) => ('custom_id' in button ? [{ id: button.custom_id }] : [])),
   );
 }
 
-function embedHtml({ color, title, description }: Payload['embeds'][number]): string {
+function embedHtml({ color, title, description }: DiscordPayload['embeds'][number]): string {
   const edge = `#${(color ?? 0).toString(16).padStart(6, '0')}`;
   const head = title === undefined ? '' : element('div', 'title', markdownHtml(title));
   const body = description === undefined ? '' : element('div', 'description', linesHtml(description));
   return `<div class="embed" style="border-left-color:${edge}">${head}${body}</div>`;
 }
 
-function rowHtml({ components }: Payload['components'][number]): string {
+function rowHtml({ components }: DiscordPayload['components'][number]): string {
   const buttons = components.map((button) => {
     const label = 'label' in button ? (button.label ?? '') : '';
     return element('span', `button ${STYLES[button.style] ?? ''}`, escapeHtml(label));

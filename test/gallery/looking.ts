@@ -1,6 +1,6 @@
 /** Pictures of looks: status, explanation, check, doctor, help. */
-import { askedMessage, askingMessage } from '../../src/chat/views/status.ts';
-import { absentMessage } from '../../src/chat/views/absent.ts';
+import { probeFinishedMessage, probingMessage } from '../../src/chat/views/status.ts';
+import { disconnectedMessage } from '../../src/chat/views/absent.ts';
 import type { ClusterObservation, LogFact } from '../../src/domain/observation/observation.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
@@ -95,16 +95,16 @@ function asking(): readonly Picture[] {
   const named = { group: GROUP, place: 'channel' } as const;
   return [
     pictureOfMessage(
-      { ...named, id: 'asking', title: 'While members are asked', views: ['askingMessage'] },
-      askingMessage('prod', members),
+      { ...named, id: 'asking', title: 'While members are asked', views: ['probingMessage'] },
+      probingMessage('prod', members),
     ),
     pictureOfMessage(
-      { ...named, id: 'asked', title: 'When the answer stands elsewhere', views: ['askedMessage'] },
-      askedMessage('prod'),
+      { ...named, id: 'asked', title: 'When the answer stands elsewhere', views: ['probeFinishedMessage'] },
+      probeFinishedMessage('prod'),
     ),
     pictureOfMessage(
-      { ...named, id: 'absent', title: 'The other platform is not there', views: ['absentMessage'] },
-      absentMessage('discord', 'the token was refused'),
+      { ...named, id: 'absent', title: 'The other platform is not there', views: ['disconnectedMessage'] },
+      disconnectedMessage('discord', 'the token was refused'),
     ),
   ];
 }
@@ -127,7 +127,7 @@ async function since(platform: ChatPlatform): Promise<readonly Picture[]> {
     title: 'Status, and what happened lately',
     views: ['statusMessage'],
   };
-  const past = { id: 'past', group: GROUP, title: 'What happened lately, in its thread', views: ['pastMessage'] };
+  const past = { id: 'past', group: GROUP, title: 'What happened lately, in its thread', views: ['historyMessage'] };
   return [
     pictureOf(named, said, hasData('status')),
     pictureOf(past, said, ({ rendered }) => rendered.message.summary.includes('the last 2 h')),

@@ -1,6 +1,6 @@
 /** One card as it is to be seen, and what it was an answer to. */
 import type { Message } from '../../src/chat/message.ts';
-import type { Rendered } from '../../src/ports/chat.ts';
+import type { RenderedMessage } from '../../src/ports/chat.ts';
 import type { Said } from './stage.ts';
 
 export interface Picture {
@@ -12,7 +12,7 @@ export interface Picture {
   readonly views: readonly string[];
   /** Where it stands: in the open, in a card's thread, before one person alone, on that person's own page. */
   readonly place: 'channel' | 'thread' | 'private' | 'home';
-  readonly rendered: Rendered;
+  readonly rendered: RenderedMessage;
 }
 
 /** A picture of something that was said; where it stands is read from its address. */

@@ -4,11 +4,11 @@
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { createSurface } from '../../src/app/inbound/create-chat-api.ts';
-import { documentCommands } from '../../src/app/parser/docs.ts';
-import { createPresent } from '../../src/app/run/present.ts';
+import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
+import { buildCommandDocs } from '../../src/app/parser/docs.ts';
+import { createCardRenderer } from '../../src/app/run/present.ts';
 import type { AppDeps, DoctorCheck } from '../../src/app/context/deps.ts';
-import type { ForeignNote } from '../../src/app/incident/note.ts';
+import type { ChatNote } from '../../src/app/incident/note.ts';
 import type { Message } from '../../src/chat/message.ts';
 import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
@@ -17,7 +17,7 @@ import type { Run } from '../../src/domain/run/run.ts';
 import { createRunner } from '../../src/engine/runner.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import type { Address, ChatPort, Rendered } from '../../src/ports/chat.ts';
+import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids } from '../../src/ports/system.ts';
 import { aCluster } from '../support/cluster.ts';
@@ -37,7 +37,7 @@ export type ChatPlatform = Exclude<Platform, 'console'>;
 export interface Said {
   readonly id: string;
   readonly address: Address;
-  readonly rendered: Rendered;
+  readonly rendered: RenderedMessage;
 }
 
 export interface StageOptions {
@@ -62,14 +62,14 @@ export interface Stage {
   readonly person: (role: Role) => Person;
   /** Types a line; gives what was said because of it, in order. */
   say(role: Role, line: string, thread?: string): Promise<readonly Said[]>;
-  note(role: Role, note: ForeignNote, thread?: string): Promise<readonly Said[]>;
+  note(role: Role, note: ChatNote, thread?: string): Promise<readonly Said[]>;
   home(role: Role): Promise<Message>;
   /** Approved runs are worked on until they end or pause. */
   work(): Promise<Run>;
   /** The card of the newest run as it would be shown at this moment. */
-  runCard(): Promise<Rendered>;
+  runCard(): Promise<RenderedMessage>;
   /** That of its incident. */
-  incidentCard(): Promise<Rendered>;
+  incidentCard(): Promise<RenderedMessage>;
   newestRun(): Promise<Run>;
 }
 
@@ -93,8 +93,8 @@ export function createStage(options: StageOptions): Stage {
     store,
     transport: withOutputs(overCompiled(fake.transport, store), time),
     prober,
-    catalogue: fake.catalogue,
-    markers: createFakeMarkers(time.clock).of('here'),
+    catalog: fake.catalogue,
+    leaseClient: createFakeMarkers(time.clock).of('here'),
     releases,
     findCluster: (name) => (name === cluster.name ? cluster : undefined),
     clock: time.clock,
@@ -104,8 +104,8 @@ export function createStage(options: StageOptions): Stage {
     failpoints: createFailpoints(),
     checkApprovals: async () => ({ shortfall: null, isBreakGlass: false }),
     onChange: () => undefined,
-    tell: () => undefined,
-    onStranded: () => undefined,
+    notify: () => undefined,
+    onOrphaned: () => undefined,
   });
   const approved: string[] = [];
   const deps: AppDeps = {
@@ -129,11 +129,11 @@ export function createStage(options: StageOptions): Stage {
     codeVersion: '0.1.0',
     localChecks: () => Promise.resolve(options.checks ?? []),
     ...options.staging,
-    docs: documentCommands(COMMANDS),
+    docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes ?? [],
   };
   const handle = createInbound(deps, COMMANDS);
-  const present = createPresent(deps);
+  const present = createCardRenderer(deps);
   const person = (role: Role): Person => peopleOf(options.platform)[role];
   let deliveries = 0;
   const receive = async (role: Role, body: Parameters<typeof handle>[0]['body'], thread?: string) => {
@@ -167,7 +167,7 @@ export function createStage(options: StageOptions): Stage {
     person,
     say: (role, text, thread) => receive(role, { kind: 'line', text }, thread),
     note: (role, note, thread) => receive(role, { kind: 'note', note }, thread),
-    home: (role) => createSurface(deps, COMMANDS, handle).home(person(role)),
+    home: (role) => createChatApi(deps, COMMANDS, handle).home(person(role)),
     async work() {
       const run = await newestRun();
       await runner.start(run.id);
@@ -205,7 +205,7 @@ function clusterOf({ platform, members, approvals }: StageOptions): ClusterConfi
 
 function createListener(platform: ChatPlatform): { readonly port: ChatPort; readonly said: Said[] } {
   const said: Said[] = [];
-  const take = (address: Address, rendered: Rendered, id: string) => {
+  const take = (address: Address, rendered: RenderedMessage, id: string) => {
     said.push({ id, address, rendered });
     return Promise.resolve({ kind: 'delivered', externalId: id } as const);
   };

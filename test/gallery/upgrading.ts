@@ -1,6 +1,6 @@
 /** Pictures of an upgrade: the snap on its way to every member, the plan, the run's card in each of its states. */
 import { runMessage } from '../../src/chat/views/run.ts';
-import { abortedMessage, brokenOffMessage } from '../../src/chat/views/staging.ts';
+import { abortedMessage, stagingInterruptedMessage } from '../../src/chat/views/staging.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../src/domain/run/run.ts';
 import { observationOf, three } from '../support/observation.ts';
@@ -50,8 +50,14 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
     ),
     pictureOf({ id: 'upgrade-detail', group: GROUP, title: 'The plan in full', views: ['planDetailMessage'] }, whole),
     pictureOfMessage(
-      { id: 'upgrade-broken-off', group: GROUP, title: 'Broken off', views: ['brokenOffMessage'], place: 'channel' },
-      brokenOffMessage('prod'),
+      {
+        id: 'upgrade-broken-off',
+        group: GROUP,
+        title: 'Broken off',
+        views: ['stagingInterruptedMessage'],
+        place: 'channel',
+      },
+      stagingInterruptedMessage('prod'),
     ),
     pictureOfMessage(
       {

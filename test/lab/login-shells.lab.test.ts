@@ -6,11 +6,11 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { compileLook } from '../../src/lxd/compile.ts';
+import { compileStepCheck } from '../../src/lxd/compile.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { parseLook } from '../../src/lxd/step-result.ts';
+import { parseStepCheck } from '../../src/lxd/step-result.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { type Sshd, startSshd } from '../support/ssh/sshd.ts';
@@ -106,9 +106,9 @@ test.each(SHELLS)('a look and a step’s own look come through %s, and sudo logs
 
   const look = await send(
     shell,
-    compileLook({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } }),
+    compileStepCheck({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } }),
   );
-  expect('code' in look && parseLook('back-up', look.stdout, look.code)).toBe('not-done');
+  expect('code' in look && parseStepCheck('back-up', look.stdout, look.code)).toBe('not-done');
   const ended = await send(shell, `printf '%s' "$(id -u)"; exit 3`);
   expect(ended).toMatchObject({ kind: 'exited', code: 3, stdout: Buffer.from('0') });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { parseAutostart } from '../../src/lxd/parse/autostart.ts';
-import { AUTOSTART_SQL, MOST_AUTOSTART } from '../../src/lxd/probe/autostart.ts';
+import { AUTOSTART_SQL, MAX_AUTOSTART_INSTANCES } from '../../src/lxd/probe/autostart.ts';
 
 /** The columns that the statement touches, as LXD 5.0 to 6.9 have them. */
 const TABLES = `
@@ -65,11 +65,11 @@ INSERT INTO instances_config VALUES (1, 'boot.autostart', 'true'), (1, 'security
   });
 
   test('is bounded and says that there are more', () => {
-    const many = Array.from({ length: MOST_AUTOSTART + 5 }, (_, index) => `(${index + 1}, 1, 1, 'c${index}')`);
+    const many = Array.from({ length: MAX_AUTOSTART_INSTANCES + 5 }, (_, index) => `(${index + 1}, 1, 1, 'c${index}')`);
     const rows = ask(`INSERT INTO instances VALUES ${many.join(',')};
 INSERT INTO instances_config SELECT id, 'boot.autostart', '1' FROM instances;`);
     const facts = factsOf(rows);
-    expect(facts?.rows).toHaveLength(MOST_AUTOSTART);
+    expect(facts?.rows).toHaveLength(MAX_AUTOSTART_INSTANCES);
     expect(facts?.more).toBe(true);
   });
 

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { StepCall } from '../../src/domain/plan/step.ts';
-import { compileLook, compileStep } from '../../src/lxd/compile.ts';
-import { compileOffer } from '../../src/lxd/probe/update-script.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
+import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
+import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { BACK_UP, PATCH, REMOVE, RUN, WRITE } from '../support/step-members.ts';
 
-const CALLS: readonly StepCall[] = [
+const CALLS: readonly StepParams[] = [
   { kind: 'hold-refreshes' },
   { kind: 'release-hold' },
   BACK_UP,
@@ -28,7 +28,7 @@ function passesForRun(text: string): text is RunId {
 }
 
 describe.each(CALLS.map((call) => [call.kind, call] as const))('the text of %s', (_, call) => {
-  const texts = [compileStep({ call, timeoutMs: 60_000 }), compileLook({ call })];
+  const texts = [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })];
 
   test('is accepted by dash and bash, inside and outside of its here-document', () => {
     for (const text of texts) {
@@ -48,7 +48,7 @@ describe.each(CALLS.map((call) => [call.kind, call] as const))('the text of %s',
   });
 
   test('is the same each time', () => {
-    expect(texts).toEqual([compileStep({ call, timeoutMs: 60_000 }), compileLook({ call })]);
+    expect(texts).toEqual([compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]);
   });
 
   test('as a look, it changes nothing', () => {
@@ -83,7 +83,7 @@ describe('what may not be compiled', () => {
 
 test.each([
   ['probe', compileProbe({ nonce: 'n'.repeat(16) })],
-  ['question for the channel', compileOffer('n'.repeat(16))],
+  ['question for the channel', compileUpdateCheck('n'.repeat(16))],
 ])('the %s uses no command that a member may lack', (_, text) => {
   expect(text.match(/(?:^|[|;&(]\s*|\s{2})(?:sed|awk|perl|python3?|jq|find|xargs|openssl)\s/gm)).toBeNull();
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findRelease } from '../../src/domain/observation/release.ts';
-import { logPatterns, mislabelledBuilds, releaseTable } from '../../src/lxd/data/index.ts';
+import { logPatterns, mislabeledBuilds, releaseTable } from '../../src/lxd/data/index.ts';
 
 test.each(['Failed to begin transaction', 'Failed beginning transaction'])(
   '"%s" is a cluster without a leader, in the words of every release',
@@ -73,8 +73,8 @@ describe('release table', () => {
   });
 
   test('builds whose label lies carry another count than the release of that name', () => {
-    expect(mislabelledBuilds.length).toBeGreaterThan(0);
-    for (const build of mislabelledBuilds) {
+    expect(mislabeledBuilds.length).toBeGreaterThan(0);
+    for (const build of mislabeledBuilds) {
       expect(findRelease(releaseTable, build.label)?.extensions).not.toBe(build.extensions);
     }
   });

@@ -2,7 +2,7 @@
 import { utimesSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
-import { guardText, TAKE_MARKER, takeMarkerText } from '../../src/lxd/shell/lease.ts';
+import { buildLockGuardScript, ACQUIRE_LOCK_KIND, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
 import { BACK_UP, createStepMembers, lookAt, RUN, runStep, WRITE } from '../support/step-members.ts';
 
 const members = createStepMembers();
@@ -97,10 +97,10 @@ test('a renewal places no marker and revives no expired one, and an expired one 
   const root = members.serving();
   const owner = { installation: 'ops', run: RUN };
   const take = (renewOnly) => {
-    const ran = root.run(takeMarkerText({ ...owner, by: 'ada', lifeS: 600, replaces: null, renewOnly }));
-    return parseStepResult(TAKE_MARKER, ran.stdout, ran.code);
+    const ran = root.run(buildAcquireLockScript({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
+    return parseStepResult(ACQUIRE_LOCK_KIND, ran.stdout, ran.code);
   };
-  const isPermitted = (isCleanup) => root.run(guardText(owner, { kind: 'start', isCleanup })).code === 0;
+  const isPermitted = (isCleanup) => root.run(buildLockGuardScript(owner, { kind: 'start', isCleanup })).code === 0;
   const gone = { status: 'refused', values: { reason: 'marker-gone' } };
   expect(take(true)).toMatchObject(gone);
   expect(root.has(`${COMMON}/lockstep/marker`)).toBe(false);

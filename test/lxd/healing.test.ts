@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 import { openApiThread } from '../support/api-thread.ts';
 import { DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, RUN, runStep } from '../support/step-members.ts';
@@ -44,8 +44,8 @@ const api = openApiThread(({ root, argv, fs, database }) => {
 });
 afterAll(() => api.close());
 
-const OFF: StepCall = { kind: 'healing-off', thresholdS: 300 };
-const BACK: StepCall = { kind: 'healing-back', thresholdS: 300 };
+const OFF: StepParams = { kind: 'healing-off', thresholdS: 300 };
+const BACK: StepParams = { kind: 'healing-back', thresholdS: 300 };
 
 function withThreshold(value: string): MemberRoot {
   const root = members.serving();
@@ -135,7 +135,7 @@ describe('cluster.healing_threshold', () => {
 
 test('the guarded file switches it off under the same deadline, and only from the value that was read', () => {
   const root = members.stopped();
-  const call: StepCall = { kind: 'write-patch', run: RUN, patch: { ...PATCH, healingS: 300 } };
+  const call: StepParams = { kind: 'write-patch', run: RUN, patch: { ...PATCH, healingS: 300 } };
   runStep(root, BACK_UP);
   expect(runStep(root, call)).toMatchObject({ status: 'done' });
   const [, first = '', second = ''] = root.read(`${DATABASE}/patch.global.sql`).split('\n');

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 import { openApiThread } from '../support/api-thread.ts';
 import { type MemberRoot, COMMON } from '../support/member-root.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
@@ -27,7 +27,7 @@ const api = openApiThread(({ root, argv, fs, database }) => {
 });
 afterAll(() => api.close());
 
-const LIVE: StepCall = {
+const LIVE: StepParams = {
   kind: 'run-sql',
   run: RUN,
   statements: [

@@ -1,62 +1,62 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { patchMark, requireRunId } from '../../src/domain/common/ids.ts';
+import { buildPatchHeader, requireRunId } from '../../src/domain/common/ids.ts';
 import {
-  DROP_MARKER,
-  dropMarkerText,
-  guardText,
-  READ_TRACES,
-  readTracesText,
-  TAKE_MARKER,
-  takeMarkerText,
-  type MarkerClaim,
+  RELEASE_LOCK_KIND,
+  buildReleaseLockScript,
+  buildLockGuardScript,
+  READ_LEFTOVERS_KIND,
+  buildReadLeftoversScript,
+  ACQUIRE_LOCK_KIND,
+  buildAcquireLockScript,
+  type LockClaim,
 } from '../../src/lxd/shell/lease.ts';
-import { PRUNE_BACKUPS, pruneBackupsText } from '../../src/lxd/shell/prune.ts';
+import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { COMMON, type MemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
 
 const members = createStepMembers();
 const MARKER = `${COMMON}/lockstep/marker`;
-const OURS: MarkerClaim = {
+const OURS: LockClaim = {
   installation: 'ops1-aa',
   run: requireRunId('r123abc'),
   by: 'console:alice; rm -rf $HOME',
-  lifeS: 1800,
+  ttlS: 1800,
   replaces: null,
 };
-const THEIRS: MarkerClaim = { ...OURS, installation: 'ops2-bb', run: requireRunId('r999zzz'), by: 'slack:U01BOB' };
+const THEIRS: LockClaim = { ...OURS, installation: 'ops2-bb', run: requireRunId('r999zzz'), by: 'slack:U01BOB' };
 
 afterEach(() => {
   members.dispose();
 });
 
-function take(root: MemberRoot, claim: MarkerClaim): StepResult {
-  const ran = root.run(takeMarkerText(claim));
-  return parseStepResult(TAKE_MARKER, ran.stdout, ran.code ?? -1);
+function take(root: MemberRoot, claim: LockClaim): StepResult {
+  const ran = root.run(buildAcquireLockScript(claim));
+  return parseStepResult(ACQUIRE_LOCK_KIND, ran.stdout, ran.code ?? -1);
 }
 
-function drop(root: MemberRoot, { installation, run }: MarkerClaim): StepResult {
-  const ran = root.run(dropMarkerText({ installation, run }));
-  return parseStepResult(DROP_MARKER, ran.stdout, ran.code ?? -1);
+function drop(root: MemberRoot, { installation, run }: LockClaim): StepResult {
+  const ran = root.run(buildReleaseLockScript({ installation, run }));
+  return parseStepResult(RELEASE_LOCK_KIND, ran.stdout, ran.code ?? -1);
 }
 
-function expired({ installation, run }: MarkerClaim): string {
+function expired({ installation, run }: LockClaim): string {
   return `lockstep-marker 1 ${installation} ${run} 1000 900 somebody\n`;
 }
 
 /** Both at the same time, each in a shell of its own. */
-async function takeAtOnce(root: MemberRoot, claims: readonly MarkerClaim[]): Promise<readonly StepResult[]> {
+async function takeAtOnce(root: MemberRoot, claims: readonly LockClaim[]): Promise<readonly StepResult[]> {
   return Promise.all(
     claims.map(
       (claim) =>
         new Promise<StepResult>((resolve) => {
-          const child = spawn('sh', ['-c', takeMarkerText(claim)], {
+          const child = spawn('sh', ['-c', buildAcquireLockScript(claim)], {
             env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path },
           });
           const chunks: Buffer[] = [];
           child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
-          child.on('close', (code) => resolve(parseStepResult(TAKE_MARKER, Buffer.concat(chunks), code ?? -1)));
+          child.on('close', (code) => resolve(parseStepResult(ACQUIRE_LOCK_KIND, Buffer.concat(chunks), code ?? -1)));
         }),
     ),
   );
@@ -83,7 +83,7 @@ describe('the marker on a member', () => {
 
   test('of the same run is renewed, and never shortened', () => {
     const root = members.serving();
-    take(root, { ...OURS, lifeS: 3600 });
+    take(root, { ...OURS, ttlS: 3600 });
     const long = root.read(MARKER).split(' ')[4];
     expect(take(root, OURS)).toMatchObject({ status: 'done', values: { how: 'renewed', until: long } });
     expect(root.read(MARKER).split(' ')[4]).toBe(long);
@@ -171,28 +171,30 @@ describe('the marker on a member', () => {
 
   test.each([
     ['an installation with a space', { ...OURS, installation: 'a b' }],
-    ['a life of days', { ...OURS, lifeS: 1_000_000 }],
-    ['no life', { ...OURS, lifeS: 0 }],
+    ['a life of days', { ...OURS, ttlS: 1_000_000 }],
+    ['no life', { ...OURS, ttlS: 0 }],
   ])('%s does not become a text', (_, claim) => {
-    expect(() => takeMarkerText(claim)).toThrow(/not/);
+    expect(() => buildAcquireLockScript(claim)).toThrow(/not/);
   });
 });
 
 describe('taking over from an installation that is gone', () => {
   const PLANNED = { strategy: 'stop-patch-start', healingS: 300 } as const;
   const PATCH = `${COMMON}/lxd/database/patch.global.sql`;
-  const guarded = (root: MemberRoot, { installation, run }: MarkerClaim) =>
-    root.run(`${guardText({ installation, run }, { kind: 'start', isCleanup: false })}echo changed >"$R/changed"\n`);
+  const guarded = (root: MemberRoot, { installation, run }: LockClaim) =>
+    root.run(
+      `${buildLockGuardScript({ installation, run }, { kind: 'start', isCleanup: false })}echo changed >"$R/changed"\n`,
+    );
 
   function traces(root: MemberRoot): StepResult {
-    const ran = root.run(readTracesText());
-    return parseStepResult(READ_TRACES, ran.stdout, ran.code ?? -1);
+    const ran = root.run(buildReadLeftoversScript());
+    return parseStepResult(READ_LEFTOVERS_KIND, ran.stdout, ran.code ?? -1);
   }
 
   test('its marker gives way only where that run of it is named; its unread patch file goes with it', () => {
     const root = members.serving();
     take(root, THEIRS);
-    root.put(PATCH, `${patchMark(THEIRS.run)}\nUPDATE nodes SET api_extensions=1;\n`);
+    root.put(PATCH, `${buildPatchHeader(THEIRS.run)}\nUPDATE nodes SET api_extensions=1;\n`);
     const other = { installation: THEIRS.installation, run: requireRunId('r111111') };
     expect(take(root, { ...OURS, outranks: [other] })).toMatchObject({ status: 'foreign' });
     expect(root.has(PATCH)).toBe(true);
@@ -234,7 +236,7 @@ describe('taking over from an installation that is gone', () => {
     take(root, { ...THEIRS, planned: PLANNED });
     const since = root.read(MARKER).split(' ')[5];
     root.put(`${COMMON}/lockstep/${THEIRS.run}/database.tgz`, 'x');
-    root.put(PATCH, `${patchMark(THEIRS.run)}\n`);
+    root.put(PATCH, `${buildPatchHeader(THEIRS.run)}\n`);
     take(root, { ...THEIRS, planned: PLANNED });
     const values = { since, planned: 'stop-patch-start', healing: '300', backup: 'yes', patch: 'unread', hold: 'no' };
     expect(traces(root)).toMatchObject({ status: 'done', values });
@@ -258,9 +260,9 @@ describe('backups of ended runs', () => {
     const root = members.serving();
     for (const run of ['r000gon', 'r000new', 'r777oth']) root.put(`${COMMON}/lockstep/${run}/database.tgz`, 'x');
     take(root, OURS);
-    const text = pruneBackupsText([gone, requireRunId('r000non')]);
+    const text = buildPruneBackupsScript([gone, requireRunId('r000non')]);
     const ran = root.run(text);
-    expect(parseStepResult(PRUNE_BACKUPS, ran.stdout, ran.code ?? -1)).toMatchObject({
+    expect(parseStepResult(PRUNE_BACKUPS_KIND, ran.stdout, ran.code ?? -1)).toMatchObject({
       status: 'done',
       values: { removed: '1' },
     });
@@ -271,7 +273,7 @@ describe('backups of ended runs', () => {
     const root = members.serving();
     for (const run of ['r000gon', 'r777oth']) root.put(`var/backups/lockstep/${run}/database.tgz`, 'x');
     root.remove(`${COMMON}/lockstep`);
-    expect(root.run(pruneBackupsText([gone])).code).toBe(0);
+    expect(root.run(buildPruneBackupsScript([gone])).code).toBe(0);
     expect(root.has('var/backups/lockstep/r000gon')).toBe(false);
     expect(root.has('var/backups/lockstep/r777oth/database.tgz')).toBe(true);
   });
@@ -280,12 +282,12 @@ describe('backups of ended runs', () => {
     const root = members.serving();
     root.put('precious/file', 'x');
     root.link(`${COMMON}/lockstep/r000gon`, root.at('precious'));
-    expect(root.run(pruneBackupsText([gone])).code).toBe(6);
+    expect(root.run(buildPruneBackupsScript([gone])).code).toBe(6);
     expect(root.has('precious/file')).toBe(true);
   });
 
   test('nothing but run ids becomes a text', () => {
-    expect(() => pruneBackupsText([])).toThrow('not a list');
-    expect(() => pruneBackupsText(['../x' as typeof gone])).toThrow('not a list');
+    expect(() => buildPruneBackupsScript([])).toThrow('not a list');
+    expect(() => buildPruneBackupsScript(['../x' as typeof gone])).toThrow('not a list');
   });
 });

@@ -1,16 +1,16 @@
 /** What the texts for a member call, read out of the texts: the list that the doctor checks is complete, and nothing more. */
 import { expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/step.ts';
-import { dropMarkerText, takeMarkerText } from '../../src/lxd/shell/lease.ts';
-import { pruneBackupsText } from '../../src/lxd/shell/prune.ts';
-import { stageText, stagingProgressText, unstageText } from '../../src/lxd/staging.ts';
-import { compileLook, compileStep } from '../../src/lxd/compile.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
+import { buildReleaseLockScript, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
+import { buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
+import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from '../../src/lxd/staging.ts';
+import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { BACK_UP, PATCH, RUN } from '../support/step-members.ts';
 
 /** One of each kind; the compiler asks for a new one. */
-const CALLS: { readonly [K in StepCall['kind']]: Extract<StepCall, { kind: K }> } = {
+const CALLS: { readonly [K in StepParams['kind']]: Extract<StepParams, { kind: K }> } = {
   'hold-refreshes': { kind: 'hold-refreshes' },
   'release-hold': { kind: 'release-hold' },
   'back-up': BACK_UP,
@@ -39,13 +39,13 @@ const OWNER = { installation: 'ops', run: RUN };
 /** Everything that is ever sent to a member. */
 const TEXTS: readonly string[] = [
   compileProbe({ nonce: 'n'.repeat(16) }),
-  takeMarkerText({ ...OWNER, by: 'ada', lifeS: 600, replaces: null }),
-  dropMarkerText(OWNER),
-  pruneBackupsText([RUN]),
-  stageText({ revision: '33110' }),
-  stagingProgressText(),
-  unstageText(),
-  ...Object.values(CALLS).flatMap((call) => [compileStep({ call, timeoutMs: 60_000 }), compileLook({ call })]),
+  buildAcquireLockScript({ ...OWNER, by: 'ada', ttlS: 600, replaces: null }),
+  buildReleaseLockScript(OWNER),
+  buildPruneBackupsScript([RUN]),
+  buildStageScript({ revision: '33110' }),
+  buildStagingProgressScript(),
+  buildUnstageScript(),
+  ...Object.values(CALLS).flatMap((call) => [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]),
 ];
 
 /** In the place of a command, but of the shell itself. `until` is not among them: a text that uses it has to be read anew. */

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
-import { compileOffer } from '../../src/lxd/probe/update-script.ts';
+import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { parseOffer } from '../../src/lxd/parse/offer.ts';
+import { parseAvailableUpdate } from '../../src/lxd/parse/offer.ts';
 import type { Parsed } from '../../src/lxd/parse/part.ts';
-import type { Offer } from '../../src/domain/observation/offer.ts';
+import type { AvailableUpdate } from '../../src/domain/observation/offer.ts';
 import { MemberRoot } from '../support/member-root.ts';
 
 const roots: MemberRoot[] = [];
@@ -23,12 +23,12 @@ afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
 
-function ask(root: MemberRoot, shell = 'sh'): Parsed<Offer> {
-  const ran = root.run(compileOffer('nonce'), shell);
+function ask(root: MemberRoot, shell = 'sh'): Parsed<AvailableUpdate> {
+  const ran = root.run(compileUpdateCheck('nonce'), shell);
   expect({ code: ran.code, stderr: ran.stderr }).toEqual({ code: 0, stderr: '' });
   const frame = parseFrame(ran.stdout, 'nonce');
   if (!frame.ok) throw new Error(frame.error.text);
-  return parseOffer(frame.value.parts);
+  return parseAvailableUpdate(frame.value.parts);
 }
 
 const print = (text: string): string => `cat <<'EOT'\n${text}\nEOT\n`;
@@ -46,7 +46,7 @@ describe.each(['dash', 'bash'])('the text under %s', (shell) => {
   });
 
   test('is accepted as it stands', () => {
-    expect(spawnSync(shell, ['-n'], { input: compileOffer('nonce') }).stderr.toString()).toBe('');
+    expect(spawnSync(shell, ['-n'], { input: compileUpdateCheck('nonce') }).stderr.toString()).toBe('');
   });
 });
 
@@ -84,5 +84,5 @@ describe('what snap says', () => {
 });
 
 test('a nonce that could break out of its quotes is refused', () => {
-  expect(() => compileOffer("x'; reboot; '")).toThrow('nonce');
+  expect(() => compileUpdateCheck("x'; reboot; '")).toThrow('nonce');
 });

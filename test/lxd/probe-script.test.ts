@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import type { MeasuredBinary } from '../../src/lxd/parse/binary.ts';
-import { parseFrame, type Frame } from '../../src/lxd/parse/frame.ts';
+import { parseFrame, type ProbeFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { LOG_FILTER } from '../../src/lxd/probe/files.ts';
@@ -53,7 +53,7 @@ afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
 
-function requireFrame(ran: Ran): Frame {
+function requireFrame(ran: Ran): ProbeFrame {
   expect(ran.stderr).toBe('');
   expect(ran.code).toBe(0);
   const frame = parseFrame(ran.stdout, 'nonce');

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 
@@ -34,9 +34,9 @@ case $1 in
 esac
 `;
 
-const REFRESH: StepCall = { kind: 'refresh', revision: '32455', waitS: 50 };
-const MAY: StepCall = { kind: 'ask-snapd', revision: '32455', waitS: 1 };
-const CHECK: StepCall = { kind: 'check-refreshed', revision: '32455' };
+const REFRESH: StepParams = { kind: 'refresh', revision: '32455', waitS: 50 };
+const MAY: StepParams = { kind: 'ask-snapd', revision: '32455', waitS: 1 };
+const CHECK: StepParams = { kind: 'check-refreshed', revision: '32455' };
 
 function onRevision(revision: string, change = 'none'): MemberRoot {
   const root = members.serving();
@@ -142,7 +142,7 @@ describe('a refresh', () => {
 });
 
 describe('a change that waits for LXD', () => {
-  const END: StepCall = { kind: 'end-change', revision: '32455', waitS: 5 };
+  const END: StepParams = { kind: 'end-change', revision: '32455', waitS: 5 };
   /** The activation runs until somebody stops it; the change then ends in failure. */
   const SYSTEMCTL = `#!/bin/sh
 printf 'systemctl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"

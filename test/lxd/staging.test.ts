@@ -17,14 +17,14 @@ import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import {
-  cancelStagingText,
-  STAGE,
-  STAGING_PROGRESS,
-  STAGING_S,
-  UNSTAGE,
-  stageText,
-  stagingProgressText,
-  unstageText,
+  buildCancelStagingScript,
+  STAGE_KIND,
+  STAGING_PROGRESS_KIND,
+  STAGING_TIMEOUT_S,
+  UNSTAGE_KIND,
+  buildStageScript,
+  buildStagingProgressScript,
+  buildUnstageScript,
 } from '../../src/lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
@@ -95,9 +95,10 @@ function say(root: MemberRoot, kind: string, script: string): StepResult {
   return parseStepResult(kind, ran.stdout, ran.code ?? -1);
 }
 
-const stage = (root: MemberRoot, revision = '33000'): StepResult => say(root, STAGE, stageText({ revision }));
-const progress = (root: MemberRoot): StepResult => say(root, STAGING_PROGRESS, stagingProgressText());
-const unstage = (root: MemberRoot): StepResult => say(root, UNSTAGE, unstageText());
+const stage = (root: MemberRoot, revision = '33000'): StepResult =>
+  say(root, STAGE_KIND, buildStageScript({ revision }));
+const progress = (root: MemberRoot): StepResult => say(root, STAGING_PROGRESS_KIND, buildStagingProgressScript());
+const unstage = (root: MemberRoot): StepResult => say(root, UNSTAGE_KIND, buildUnstageScript());
 
 function look(root: MemberRoot): MemberFacts {
   const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
@@ -135,9 +136,12 @@ async function serveDownloads(root, canResume) {
 /** Without blocking this process. */
 async function stageBeside(root) {
   const env = { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path };
-  const child = spawn('sh', ['-c', stageText({ revision: '33000' })], { env, stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn('sh', ['-c', buildStageScript({ revision: '33000' })], {
+    env,
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
   const [stdout, [code]] = await Promise.all([buffer(child.stdout), once(child, 'close')]);
-  return parseStepResult(STAGE, stdout, code);
+  return parseStepResult(STAGE_KIND, stdout, code);
 }
 
 const downloads = (root: MemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
@@ -249,7 +253,7 @@ describe('staging', () => {
     for (;;) {
       await Promise.race([staging, sleep(100)]);
       if (result !== undefined) break;
-      root.run(cancelStagingText());
+      root.run(buildCancelStagingScript());
     }
     expect(result).toMatchObject({ status: 'refused', values: { reason: 'cancelled' } });
     root.remove('slow');
@@ -336,12 +340,12 @@ describe('staging', () => {
   });
 
   test('has a limit of its own on the member', () => {
-    expect(stageText({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_S} sh`);
-    expect(stageText({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');
+    expect(buildStageScript({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_TIMEOUT_S} sh`);
+    expect(buildStageScript({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');
   });
 
   test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('is never compiled for the revision %j', (revision) => {
-    expect(() => stageText({ revision })).toThrow('not a snap revision');
+    expect(() => buildStageScript({ revision })).toThrow('not a snap revision');
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseLook, parseStepResult } from '../../src/lxd/step-result.ts';
+import { parseStepCheck, parseStepResult } from '../../src/lxd/step-result.ts';
 
 function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
@@ -36,7 +36,7 @@ describe('the result of a step', () => {
     ['lockstep-result start status=done\n', 1, 'cannot-tell'],
     ['', 0, 'cannot-tell'],
   ])('a look that says %j with %i: %s', (text, code, verdict) => {
-    expect(parseLook('start', bytes(text), code)).toBe(verdict);
+    expect(parseStepCheck('start', bytes(text), code)).toBe(verdict);
   });
 });
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
-import { patchMark } from '../../src/domain/common/ids.ts';
-import { guardedStatement } from '../../src/lxd/steps/write-patch.ts';
+import { buildPatchHeader } from '../../src/domain/common/ids.ts';
+import { buildGuardedStatement } from '../../src/lxd/steps/write-patch.ts';
 import { COMMON, DATABASE, type MemberRoot } from '../support/member-root.ts';
 import { BACK_UP, createStepMembers, lookAt, PATCH, REMOVE, RUN, runStep, WRITE } from '../support/step-members.ts';
 
@@ -20,15 +20,15 @@ function backedUp(): MemberRoot {
 
 describe('the guarded patch', () => {
   test('has the form of the recovery rules', () => {
-    expect(guardedStatement(PATCH)).toBe(
+    expect(buildGuardedStatement(PATCH)).toBe(
       "UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402,433) AND CAST(strftime('%s','now') AS INTEGER) <",
     );
   });
 
   test('goes up only where the plan says so: the row of a dead member', () => {
     const up = { ...PATCH, target: 433, rowIds: [3], oldCounts: [402] };
-    expect(() => guardedStatement(up)).toThrow('not above');
-    expect(guardedStatement({ ...up, mayRaise: true })).toContain(
+    expect(() => buildGuardedStatement(up)).toThrow('not above');
+    expect(buildGuardedStatement({ ...up, mayRaise: true })).toContain(
       'SET api_extensions=433 WHERE schema=73 AND id IN (3) AND api_extensions IN (402)',
     );
   });
@@ -40,8 +40,8 @@ describe('the guarded patch', () => {
     const result = runStep(root, WRITE);
     expect(result).toMatchObject({ kind: 'said', status: 'done' });
     const [mark, statement, end] = root.read(`${DATABASE}/patch.global.sql`).split('\n');
-    expect(mark).toBe(patchMark(RUN));
-    expect(statement?.startsWith(`${guardedStatement(PATCH)} `)).toBe(true);
+    expect(mark).toBe(buildPatchHeader(RUN));
+    expect(statement?.startsWith(`${buildGuardedStatement(PATCH)} `)).toBe(true);
     const deadline = Number(/< (\d+);$/.exec(statement ?? '')?.[1]);
     expect(deadline).toBeGreaterThanOrEqual(before + 600);
     expect(deadline).toBeLessThanOrEqual(before + 660);
@@ -93,7 +93,7 @@ describe('the guarded patch', () => {
 
   test('an expired one of ours is written anew', () => {
     const root = backedUp();
-    root.put(`${DATABASE}/patch.global.sql`, `${patchMark(RUN)}\n${guardedStatement(PATCH)} 1000;\n`);
+    root.put(`${DATABASE}/patch.global.sql`, `${buildPatchHeader(RUN)}\n${buildGuardedStatement(PATCH)} 1000;\n`);
     expect(runStep(root, WRITE)).toMatchObject({ status: 'done' });
     expect(root.read(`${DATABASE}/patch.global.sql`)).not.toContain('< 1000;');
   });

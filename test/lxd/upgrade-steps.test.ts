@@ -1,12 +1,12 @@
 /** What an upgrade does on one member, with a small snapd that keeps its state in files. */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 import type { MemberRoot } from '../support/member-root.ts';
 import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/shell/store.ts';
-import { unstageText } from '../../src/lxd/staging.ts';
+import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store.ts';
+import { buildUnstageScript } from '../../src/lxd/staging.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';
@@ -66,11 +66,11 @@ echo $((now + 1)) >"$LOCKSTEP_ROOT/now"
 echo "$now"
 `;
 
-const CHECK: StepCall = { kind: 'check-staged', revision: '33000', sha256: SHA256, waitS: 1 };
-const PREPARE: StepCall = { kind: 'prepare-upgrade', member: 'm1', revision: '33000' };
-const INSTALL: StepCall = { kind: 'install-staged', revision: '33000', waitS: 20 };
-const VERIFY: StepCall = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
-const TIDY: StepCall = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
+const CHECK: StepParams = { kind: 'check-staged', revision: '33000', sha256: SHA256, waitS: 1 };
+const PREPARE: StepParams = { kind: 'prepare-upgrade', member: 'm1', revision: '33000' };
+const INSTALL: StepParams = { kind: 'install-staged', revision: '33000', waitS: 20 };
+const VERIFY: StepParams = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
+const TIDY: StepParams = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
 
 /** What the database answers when asked how many rows are behind the others; null for a query that fails. */
 function setRowsBehind(root: MemberRoot, rows: number | null): void {
@@ -268,7 +268,7 @@ describe('tidying up', () => {
   test('keeps the store closed when told to, although the rows are still equal', () => {
     const root = staged();
     runStep(root, PREPARE);
-    expect(root.run(KEEP_STORE_CLOSED + compileStep({ call: TIDY, timeoutMs: 60_000 })).code).toBe(0);
+    expect(root.run(KEEP_STORE_BLOCKED + compileStep({ call: TIDY, timeoutMs: 60_000 })).code).toBe(0);
     expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
   });
 });
@@ -371,9 +371,9 @@ describe('channel, cohort and hold after an abort', () => {
     runStep(root, INSTALL);
     root.answer('curl.ready.code', '503');
     expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
-    expect(root.run(unstageText()).stdout.toString()).toContain('status=waiting');
+    expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=waiting');
     root.put('change', 'none\n');
-    expect(root.run(unstageText()).stdout.toString()).toContain('status=already');
+    expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=already');
     expect(called(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
     expect(root.has('var/lib/lockstep/cohort')).toBe(false);
   });

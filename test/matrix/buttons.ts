@@ -1,6 +1,6 @@
 /** Which button a careful person presses on a paused run. They look at the member before they say that a step is done. */
 import type { StepKind } from '../../src/domain/plan/step.ts';
-import { openSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
+import { listOpenSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
 import type { Answer } from './cases.ts';
 import type { MemberSight, Sight } from './ground.ts';
 
@@ -16,7 +16,7 @@ const SEEN_DONE: Readonly<Partial<Record<StepKind, (member: MemberSight) => bool
 /** The label as the card has it. */
 export function buttonFor(run: Run, answer: Answer, sight: Sight): string {
   if (answer === 'abort') return STOP;
-  const open = openSteps(run);
+  const open = listOpenSteps(run);
   const done = answer === 'done' ? open.find((step) => isSeenDone(run, step, sight)) : undefined;
   if (done !== undefined) return `Step ${numberOf(run, done)} is done${whereOf(run, done)}`;
   const [first] = open;
@@ -36,7 +36,7 @@ function numberOf({ plan }: Run, { id }: StepRecord): number {
 
 /** A member is named where several wait. */
 function whereOf(run: Run, { member }: StepRecord): string {
-  return openSteps(run).length === 1 ? '' : ` on ${member}`;
+  return listOpenSteps(run).length === 1 ? '' : ` on ${member}`;
 }
 
 function isSeenDone(run: Run, { id, member }: StepRecord, { members }: Sight): boolean {

@@ -13,7 +13,7 @@ import { createOutput } from '../../src/adapters/console/output.ts';
 import { CONSOLE_ADDRESS } from '../../src/adapters/console/session.ts';
 import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
-import { createPresent } from '../../src/app/run/present.ts';
+import { createCardRenderer } from '../../src/app/run/present.ts';
 import { consoleCommand, openLockstep } from '../../src/cli/console.ts';
 import { openSetup } from '../../src/cli/open.ts';
 import { parseOptions } from '../../src/cli/options.ts';
@@ -95,7 +95,7 @@ async function press([run = '', label = '', ...args]: readonly string[]): Promis
 
 /** As it stands on the card. */
 async function findToken({ deps }: Lockstep, run: string, label: string): Promise<string | null> {
-  const card = await createPresent(deps).render({ kind: 'run', run: requireRunId(run) });
+  const card = await createCardRenderer(deps).render({ kind: 'run', run: requireRunId(run) });
   return card?.message.actions.find((action) => action.label === label)?.token ?? null;
 }
 

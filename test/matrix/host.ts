@@ -3,8 +3,8 @@
  * Writes down every text that reaches a member, gives the cluster's state when asked, and ends with whoever started it.
  */
 import { appendFileSync } from 'node:fs';
-import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
-import type { ClusterState } from '../../src/simulator/model/types.ts';
+import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
+import type { SimulatedCluster } from '../../src/simulator/model/types.ts';
 
 export type HostOrder =
   | {
@@ -21,12 +21,12 @@ export type HostOrder =
   | { readonly kind: 'close' };
 
 export type HostAnswer =
-  | { readonly kind: 'state'; readonly state: ClusterState }
+  | { readonly kind: 'state'; readonly state: SimulatedCluster }
   | { readonly kind: 'error'; readonly text: string };
 
-let rehearsal: Rehearsal | null = null;
+let rehearsal: Simulator | null = null;
 
-async function obey(order: HostOrder): Promise<ClusterState> {
+async function obey(order: HostOrder): Promise<SimulatedCluster> {
   if (order.kind === 'open') rehearsal = await open(order);
   if (rehearsal === null) throw new Error('no rehearsal is open');
   const { state } = rehearsal.world;
@@ -39,8 +39,8 @@ async function obey(order: HostOrder): Promise<ClusterState> {
 
 type Opening = Extract<HostOrder, { kind: 'open' }>;
 
-async function open({ scenario, dir, seed, file, unheld }: Opening): Promise<Rehearsal> {
-  const opened = await runRehearsal({
+async function open({ scenario, dir, seed, file, unheld }: Opening): Promise<Simulator> {
+  const opened = await runSimulator({
     scenario,
     dir,
     fresh: true,

@@ -2,7 +2,7 @@
  * The end by what is true on the members, never by Lockstep's word: in step or not and why, and whether what a paused or aborted run
  * says of itself is so.
  */
-import { takesVerdict, type Run } from '../../src/domain/run/run.ts';
+import { acceptsDecision, type Run } from '../../src/domain/run/run.ts';
 import { type Sight, TIMED_STORE } from './ground.ts';
 import type { Situation } from './situations.ts';
 import { whyOf } from '../support/why.ts';
@@ -101,6 +101,6 @@ const CLAIMS: readonly Claim[] = [
   },
   {
     pattern: /\/lxd resume \S+ done\b/g,
-    isTrue: (_match, run) => takesVerdict(run, { verdict: 'done', step: null, member: null }),
+    isTrue: (_match, run) => acceptsDecision(run, { verdict: 'done', step: null, member: null }),
   },
 ];

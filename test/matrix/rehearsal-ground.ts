@@ -2,17 +2,17 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { layoutOf } from '../../src/simulator/host/layout.ts';
-import { configOf, nodesOf } from '../../src/simulator/model/tables.ts';
-import type { ClusterState, MemberState } from '../../src/simulator/model/types.ts';
-import { COMMON, DATABASE, PATCH_FILE } from '../../src/simulator/model/world.ts';
+import { buildLayout } from '../../src/simulator/host/layout.ts';
+import { getConfigValue, listNodeRows } from '../../src/simulator/model/tables.ts';
+import type { SimulatedCluster, SimulatedMember } from '../../src/simulator/model/types.ts';
+import { COMMON_DIR, DATABASE_DIR, PATCH_FILE } from '../../src/simulator/model/world.ts';
 import { PROGRAMS } from './build.ts';
 import { type Ground, type Heard, type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
 import type { HostAnswer, HostOrder } from './host.ts';
 import type { Situation } from './situations.ts';
 
 export interface Host {
-  ask(order: HostOrder): Promise<ClusterState>;
+  ask(order: HostOrder): Promise<SimulatedCluster>;
   end(): Promise<void>;
 }
 
@@ -86,7 +86,7 @@ interface Before {
   readonly impacts: ReadonlyMap<string, number>;
 }
 
-function snapshot({ members }: ClusterState): Before {
+function snapshot({ members }: SimulatedCluster): Before {
   return {
     held: new Map(members.map(({ name, held }) => [name, held])),
     pids: new Map(members.flatMap(pidsOf)),
@@ -94,11 +94,11 @@ function snapshot({ members }: ClusterState): Before {
   };
 }
 
-function pidsOf({ name, instances }: MemberState): readonly (readonly [string, number])[] {
+function pidsOf({ name, instances }: SimulatedMember): readonly (readonly [string, number])[] {
   return instances.flatMap((one) => (one.pid === null ? [] : [[`${name}/${one.name}`, one.pid] as const]));
 }
 
-function sightOf(state: ClusterState, dir: string, before: Before): Sight {
+function sightOf(state: SimulatedCluster, dir: string, before: Before): Sight {
   const [higher, lower] = state.builds;
   return {
     members: state.members.map((member) => memberSight(member, dir)),
@@ -107,12 +107,12 @@ function sightOf(state: ClusterState, dir: string, before: Before): Sight {
     holds: state.members.flatMap(({ name, held }) =>
       before.held.get(name) === held ? [] : [`the hold on ${name} is ${String(held)}`],
     ),
-    healing: configOf(state.database, 'cluster.healing_threshold'),
+    healing: getConfigValue(state.database, 'cluster.healing_threshold'),
     revisions: { higher: higher?.revision ?? '', lower: lower?.revision ?? '' },
   };
 }
 
-function memberSight({ name, daemon, revision, held, host }: MemberState, dir: string): MemberSight {
+function memberSight({ name, daemon, revision, held, host }: SimulatedMember, dir: string): MemberSight {
   const store =
     host.settings['store.access'] === undefined ? [] : [host.timers.length > 0 ? TIMED_STORE : CLOSED_STORE];
   const left = [...leftOn(dir, name), ...store];
@@ -128,17 +128,17 @@ function memberSight({ name, daemon, revision, held, host }: MemberState, dir: s
 }
 
 function leftOn(dir: string, member: string): readonly string[] {
-  const root = layoutOf(dir).rootOf(member);
-  const marks = ['hold', 'terminated', 'marker'].map((name) => `${COMMON}/lockstep/${name}`);
+  const root = buildLayout(dir).rootOf(member);
+  const marks = ['hold', 'terminated', 'marker'].map((name) => `${COMMON_DIR}/lockstep/${name}`);
   const files = [PATCH_FILE, ...marks, 'var/lib/lockstep/upgrade/prepared'].filter((path) =>
     existsSync(join(root, path)),
   );
-  const drafts = readdirSync(join(root, DATABASE)).filter((name) => name.startsWith('.lockstep'));
+  const drafts = readdirSync(join(root, DATABASE_DIR)).filter((name) => name.startsWith('.lockstep'));
   return [...files, ...drafts];
 }
 
-function wrongRows({ database, members, builds }: ClusterState): readonly string[] {
-  const rows = nodesOf(database);
+function wrongRows({ database, members, builds }: SimulatedCluster): readonly string[] {
+  const rows = listNodeRows(database);
   const count = rows.length === members.length ? [] : [`${String(rows.length)} rows`];
   const wrong = members.flatMap(({ name, daemon, revision }) => {
     const row = rows.find((one) => one.name === name);
@@ -150,7 +150,7 @@ function wrongRows({ database, members, builds }: ClusterState): readonly string
 }
 
 /** What a recovery that keeps instances must never do to them. */
-function harmDone({ members }: ClusterState, before: Before): readonly string[] {
+function harmDone({ members }: SimulatedCluster, before: Before): readonly string[] {
   const pids = new Map(members.flatMap(pidsOf));
   const gone = [...before.pids].filter(([name, pid]) => pids.get(name) !== pid).map(([name]) => `${name} was ended`);
   const events = members.flatMap(({ name, impact }) =>

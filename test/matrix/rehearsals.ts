@@ -1,7 +1,7 @@
 /** All cases on rehearsal clusters, several side by side: most of a run is waiting. Each has a directory of its own. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stopRehearsal } from '../../src/simulator/ensure.ts';
+import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { type Failure, printVerdict } from '../support/failure-report.ts';
 import { readTimelineTail } from '../support/timeline-tail.ts';
 import { run } from '../e2e/cli.ts';
@@ -74,7 +74,7 @@ async function playLife(life: Life): Promise<Pick<CaseReport, 'wrong' | 'timelin
   } catch (error) {
     return reportOfError(error, home.path);
   } finally {
-    await stopRehearsal(dir);
+    await stopSimulator(dir);
     await removeLate(home.path);
   }
 }

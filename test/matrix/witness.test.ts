@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compileLook } from '../../src/lxd/compile.ts';
+import { compileStepCheck } from '../../src/lxd/compile.ts';
 import { aRun } from '../contract/store-fixtures.ts';
 import { asHeard, findBlindRepeats, findExecuted, VERDICT } from './witness.ts';
 
@@ -7,7 +7,7 @@ const DRAFTED = aRun();
 const RUN = { ...DRAFTED, compiled: DRAFTED.compiled.map((one) => ({ ...one, text: `${one.text}\n` })) };
 const [FIRST, SECOND] = RUN.plan.stages[0]!.steps;
 const STEP = asHeard(RUN.compiled[0]!.text);
-const LOOK = asHeard(compileLook(FIRST!));
+const LOOK = asHeard(compileStepCheck(FIRST!));
 const PROBE = "printf 'x'; echo lockstep-probe 1";
 
 function heard(...lines: readonly (readonly [string, string])[]) {

@@ -3,8 +3,8 @@
  * second time although nobody had looked, neither at the step nor at the member, since the first.
  */
 import type { Run } from '../../src/domain/run/run.ts';
-import { compileLook } from '../../src/lxd/compile.ts';
-import { envelopeOf } from '../../src/lxd/envelope.ts';
+import { compileStepCheck } from '../../src/lxd/compile.ts';
+import { buildEnvelope } from '../../src/lxd/envelope.ts';
 import type { Heard } from './ground.ts';
 
 /** Written where a person decided that it is sent again. */
@@ -42,14 +42,14 @@ function stepsOf(run: Run): readonly KnownStep[] {
       const compiled = run.compiled.find(({ id, member }) => id === step.id && member === step.member);
       if (compiled === undefined) throw new Error(`${step.id} was never compiled`);
       const name = `${step.id}@${step.member}`;
-      return { name, member: step.member, text: asHeard(compiled.text), look: asHeard(compileLook(step)) };
+      return { name, member: step.member, text: asHeard(compiled.text), look: asHeard(compileStepCheck(step)) };
     }),
   );
 }
 
 /** What of a text arrives on a member's standard input. */
 export function asHeard(text: string): string {
-  return new TextDecoder().decode(envelopeOf(text, { sudo: true }).input);
+  return new TextDecoder().decode(buildEnvelope(text, { sudo: true }).input);
 }
 
 function blindRepeats({ name, member, text, look }: KnownStep, heard: readonly Heard[]): readonly string[] {

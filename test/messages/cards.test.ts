@@ -1,12 +1,12 @@
 /** First lines of cards. */
 import { expect, test } from 'vitest';
-import { notDoing } from '../../src/messages/answers/not-done.ts';
+import { formatRefusedCommandTitle } from '../../src/messages/answers/not-done.ts';
 import { INCIDENT_CARD } from '../../src/messages/cards/incident.ts';
-import { askingWords } from '../../src/messages/cards/status.ts';
+import { formatProbeProgress } from '../../src/messages/cards/status.ts';
 
 test('a refusal for a role is headed like any other of that command', () => {
-  expect(notDoing('upgrade', 'prod')).toBe('Not upgrading prod');
-  expect(notDoing('recover', 'prod')).toBe('Not recovering prod');
+  expect(formatRefusedCommandTitle('upgrade', 'prod')).toBe('Not upgrading prod');
+  expect(formatRefusedCommandTitle('recover', 'prod')).toBe('Not recovering prod');
 });
 
 test('the span of an incident that was opened again does not read as its outage', () => {
@@ -25,5 +25,5 @@ test('while members are asked, only groups that have somebody are named', () => 
     { name: 'm1', answered: true },
     { name: 'm2', answered: null },
   ];
-  expect(askingWords('prod', members)).toBe('prod: asking 2 members… m1 answered, waiting for m2');
+  expect(formatProbeProgress('prod', members)).toBe('prod: asking 2 members… m1 answered, waiting for m2');
 });

@@ -1,9 +1,9 @@
 /** What is said of a version or a revision whose numbers are not known, or are not those of its release. */
 import { expect, test } from 'vitest';
-import type { CheckReason } from '../../src/domain/message-params/move-verdict.ts';
-import { checkWords } from '../../src/messages/move-verdicts.ts';
+import type { VersionCheckReason } from '../../src/domain/message-params/move-verdict.ts';
+import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
 
-test.each<readonly [CheckReason, string]>([
+test.each<readonly [VersionCheckReason, string]>([
   [{ of: 'no-version' }, 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],
   [
     { of: 'unlisted' },
@@ -27,5 +27,5 @@ test.each<readonly [CheckReason, string]>([
   ],
   [{ of: 'not-downloaded' }, 'Not every member keeps this revision: snapd must download it there first.'],
 ])('%o', (reason, words) => {
-  expect(checkWords(reason)).toBe(words);
+  expect(formatCheckReason(reason)).toBe(words);
 });

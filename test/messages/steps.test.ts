@@ -1,11 +1,11 @@
 /** What became of a step, in one line. */
 import { expect, test } from 'vitest';
-import type { StepSays } from '../../src/domain/message-params/step.ts';
-import { stepWords } from '../../src/messages/runs/step.ts';
+import type { StepNote } from '../../src/domain/message-params/step.ts';
+import { formatStepNote } from '../../src/messages/runs/step.ts';
 
-const ANSWER: StepSays = { code: 'answer', status: 'done', values: { bytes: '10', consistent: 'yes' } };
+const ANSWER: StepNote = { code: 'answer', status: 'done', values: { bytes: '10', consistent: 'yes' } };
 
-test.each<[StepSays, string]>([
+test.each<[StepNote, string]>([
   [ANSWER, 'done bytes=10 consistent=yes'],
   [{ code: 'answer', status: 'done', values: {} }, 'done'],
   [
@@ -30,9 +30,9 @@ test.each<[StepSays, string]>([
   [{ code: 'attempts', attempts: 3 }, 'not done after 3 attempts'],
   [{ code: 'word', by: 'console:bob' }, 'taken as done by console:bob'],
 ])('%j', (says, words) => {
-  expect(stepWords(says)).toBe(words);
+  expect(formatStepNote(says)).toBe(words);
 });
 
 test('a code of a later Lockstep is shown as it is', () => {
-  expect(stepWords({ code: 'of-tomorrow', much: 1 } as never)).toBe('(of-tomorrow)');
+  expect(formatStepNote({ code: 'of-tomorrow', much: 1 } as never)).toBe('(of-tomorrow)');
 });

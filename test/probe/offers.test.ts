@@ -1,6 +1,6 @@
 /** Asking what the store offers: what becomes of every outcome of an exec, and that the way there is the question's own. */
 import { expect, test } from 'vitest';
-import { createOfferReader, type OfferReader } from '../../src/probe/offers.ts';
+import { createUpdateReader, type UpdateReader } from '../../src/probe/offers.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
 import { aCluster } from '../support/cluster.ts';
 
@@ -9,7 +9,7 @@ const [MEMBER] = CLUSTER.members;
 const NONE = new Uint8Array();
 
 interface Setup {
-  readonly reader: OfferReader;
+  readonly reader: UpdateReader;
   readonly sent: ExecRequest[];
   open: number;
   opened: number;
@@ -20,7 +20,7 @@ function setUp(answer: (request: ExecRequest) => ExecOutcome | Promise<ExecOutco
     sent: [],
     open: 0,
     opened: 0,
-    reader: createOfferReader({
+    reader: createUpdateReader({
       ids: { token: () => 'n-1' },
       connect(): Transport {
         setup.open += 1;

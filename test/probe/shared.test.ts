@@ -26,7 +26,7 @@ function setUp() {
   const shared = createSharedProber({
     prober,
     clock: { nowMs: () => world.now },
-    atWorkSince: () => Promise.resolve(world.runSince),
+    loadRunStartTime: () => Promise.resolve(world.runSince),
   });
   return { asked, world, shared };
 }

@@ -1,8 +1,8 @@
 /** Every format of one timeline says the same, and each has the form that it promises. */
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { reportCsv } from '../../src/report/csv.ts';
-import { fileNameOf, renderReport, REPORT_FORMATS, TEXT_FORMATS } from '../../src/report/formats.ts';
+import { renderCsvReport } from '../../src/report/csv.ts';
+import { buildReportFileName, renderReport, REPORT_FORMATS, TEXT_FORMATS } from '../../src/report/formats.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import type { ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
@@ -43,12 +43,12 @@ describe('one timeline in every format', () => {
     expect(subject.entries.map(({ entry }) => entry.sequence)).toEqual([2, 1]);
     for (const format of ['md', 'html'] as const)
       expect(renderReport(subject, format)).toContain('recorded 10 min later');
-    expect(readCsv(reportCsv(subject))[1]?.[4]).toBe('600000');
+    expect(readCsv(renderCsvReport(subject))[1]?.[4]).toBe('600000');
   });
 
   test('CSV says its encoding where that matters: without the mark Excel on Windows shows BÃ¼ro', () => {
-    expect(reportCsv(aSubject([anEntry({ text: 'The rack in the Büro.' })]))).toMatch(/^\ufeffsequence,/);
-    expect(reportCsv(aSubject([anEntry()]))).toMatch(/^sequence,/);
+    expect(renderCsvReport(aSubject([anEntry({ text: 'The rack in the Büro.' })]))).toMatch(/^\ufeffsequence,/);
+    expect(renderCsvReport(aSubject([anEntry()]))).toMatch(/^sequence,/);
   });
 });
 
@@ -139,9 +139,9 @@ describe('as an HTML page', () => {
 
 test('files have names that every platform takes', () => {
   for (const format of REPORT_FORMATS) {
-    expect(fileNameOf({ name: 'prod.example', madeAt: 0 }, format)).toBe(
+    expect(buildReportFileName({ name: 'prod.example', madeAt: 0 }, format)).toBe(
       `timeline-prod.example-19700101-000000.${format}`,
     );
   }
-  expect(fileNameOf({ name: '../x y', madeAt: 0 }, 'md')).toMatch(/^[A-Za-z0-9._-]+$/);
+  expect(buildReportFileName({ name: '../x y', madeAt: 0 }, 'md')).toMatch(/^[A-Za-z0-9._-]+$/);
 });

@@ -1,13 +1,13 @@
 /** Hostile text stays text in every export: what is read back is what was written, and the structure around it is whole. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { visibleLine, visibleLines } from '../../src/domain/common/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../../src/domain/common/visible.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { CSV_COLUMNS, reportCsv, uncell } from '../../src/report/csv.ts';
-import { reportHtml } from '../../src/report/html.ts';
-import { reportMarkdown } from '../../src/report/markdown.ts';
-import { reportSvg } from '../../src/report/svg/picture.ts';
-import { newIncident } from '../../src/domain/incident/incident.ts';
+import { CSV_COLUMNS, renderCsvReport, unescapeCell } from '../../src/report/csv.ts';
+import { renderHtmlReport } from '../../src/report/html.ts';
+import { renderMarkdownReport } from '../../src/report/markdown.ts';
+import { renderSvgReport } from '../../src/report/svg/picture.ts';
+import { createIncident } from '../../src/domain/incident/incident.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { NOW } from '../support/observation.ts';
 import { allOf, anEntry, aSubject, M1, PROD, readCsv, readMarkdownRows, readMarkup, textIn } from './subjects.ts';
@@ -60,12 +60,12 @@ const entries = fc
   .array(entry, { maxLength: 5 })
   .map((list) => list.map((each, index) => ({ ...each, sequence: index + 1, happenedAt: NOW + index * 1000 })));
 
-const lines = (text: string | null): string => visibleLines(text ?? '').join('\n');
+const lines = (text: string | null): string => toVisibleLines(text ?? '').join('\n');
 /** XML has no form at all for these two. */
 const inXml = (text: string): string => text.replace(/[\ufffe\uffff]/g, '\ufffd');
 
 function subjectWith(list: readonly TimelineEntry[], title: string): ReturnType<typeof aSubject> {
-  const incident = newIncident({
+  const incident = createIncident({
     id: requireIncidentId('iaaaaaa'),
     cluster: PROD,
     title,
@@ -85,7 +85,7 @@ describe('whatever a text holds', () => {
   test('CSV gives it back, and no cell begins like a formula', () => {
     fc.assert(
       fc.property(entries, (list) => {
-        const rows = readCsv(reportCsv(aSubject(list)));
+        const rows = readCsv(renderCsvReport(aSubject(list)));
         expect(rows).toHaveLength(list.length + 1);
         for (const row of rows) {
           expect(row).toHaveLength(CSV_COLUMNS.length);
@@ -98,16 +98,16 @@ describe('whatever a text holds', () => {
           .slice(1)
           .map((row) =>
             ['actor', 'text', 'evidence', 'author', 'link'].map((name) =>
-              uncell(row[CSV_COLUMNS.findIndex((each) => each === name)] ?? ''),
+              unescapeCell(row[CSV_COLUMNS.findIndex((each) => each === name)] ?? ''),
             ),
           );
         expect(read).toEqual(
           list.map(({ actor, text, evidence, author, link }) => [
-            visibleLine(actor),
-            visibleLine(text),
+            toVisibleLine(actor),
+            toVisibleLine(text),
             lines(evidence),
-            visibleLine(author ?? ''),
-            visibleLine(link ?? ''),
+            toVisibleLine(author ?? ''),
+            toVisibleLine(link ?? ''),
           ]),
         );
       }),
@@ -117,10 +117,10 @@ describe('whatever a text holds', () => {
   test('Markdown keeps one row of six cells for it, without markup', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const rows = readMarkdownRows(reportMarkdown(subjectWith(list, title)));
+        const rows = readMarkdownRows(renderMarkdownReport(subjectWith(list, title)));
         expect(rows.map((row) => row.length)).toEqual(list.map(() => 6));
         expect(rows.map((row) => [row[2], row[4]])).toEqual(
-          list.map(({ actor, text }) => [visibleLine(actor).trim(), visibleLine(text).trim()]),
+          list.map(({ actor, text }) => [toVisibleLine(actor).trim(), toVisibleLine(text).trim()]),
         );
       }),
     );
@@ -129,7 +129,7 @@ describe('whatever a text holds', () => {
   test('Markdown has exactly its own headings outside fences', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const report = reportMarkdown(subjectWith(list, title));
+        const report = renderMarkdownReport(subjectWith(list, title));
         expect(
           outsideFences(report)
             .filter((line) => /^#+ /.test(line))
@@ -146,13 +146,13 @@ describe('whatever a text holds', () => {
   test('HTML is whole, has no element of its making, and gives it back', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const root = readMarkup(reportHtml(subjectWith(list, title)), true);
+        const root = readMarkup(renderHtmlReport(subjectWith(list, title)), true);
         expect(allOf(root, ({ name }) => name === 'script')).toHaveLength(1);
         expect(allOf(root, ({ attributes }) => Object.keys(attributes).some((key) => key.startsWith('on')))).toEqual(
           [],
         );
         expect(allOf(root, ({ attributes }) => attributes['class'] === 'x').map(textIn)).toEqual(
-          list.map(({ text }) => inXml(visibleLine(text))),
+          list.map(({ text }) => inXml(toVisibleLine(text))),
         );
         expect(allOf(root, ({ name }) => name === 'pre').map(textIn)).toEqual(
           list.filter(({ evidence }) => (evidence ?? '').trim() !== '').map(({ evidence }) => inXml(lines(evidence))),
@@ -168,10 +168,10 @@ describe('whatever a text holds', () => {
         hostile,
         fc.constantFrom('light' as const, 'dark' as const, 'auto' as const),
         (list, title, theme) => {
-          const root = readMarkup(reportSvg(subjectWith(list, title), theme));
+          const root = readMarkup(renderSvgReport(subjectWith(list, title), theme));
           const marks = allOf(root, ({ attributes }) => 'data-entry' in attributes);
           expect(marks.map((mark) => textIn(mark).replace(/^#\d+ \S+ /, ''))).toEqual(
-            list.map(({ text }) => inXml(visibleLine(text))),
+            list.map(({ text }) => inXml(toVisibleLine(text))),
           );
           expect(allOf(root, ({ name }) => !KNOWN.has(name)).map(({ name }) => name)).toEqual(['']);
         },
@@ -192,7 +192,7 @@ test.each([
 });
 
 test('a quotation can not close its fence', () => {
-  const report = reportMarkdown(aSubject([anEntry({ evidence: '```\n# not a heading' })]));
+  const report = renderMarkdownReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]));
   expect(report).toContain('````text\n```\n# not a heading\n````');
 });
 
@@ -232,7 +232,7 @@ const KNOWN = new Set([
 
 function allFormats(list: readonly TimelineEntry[]): readonly string[] {
   const subject = aSubject(list, { head: null });
-  return [reportMarkdown(subject), reportCsv(subject), reportHtml(subject), reportSvg(subject)];
+  return [renderMarkdownReport(subject), renderCsvReport(subject), renderHtmlReport(subject), renderSvgReport(subject)];
 }
 
 function outsideFences(markdown: string): readonly string[] {

@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { impactOf } from '../../src/messages/report/sections.ts';
-import { lanesOf, lengthOf, outagesOf } from '../../src/domain/timeline/lanes.ts';
-import { ticksOf } from '../../src/report/svg/axis.ts';
-import { picturedRange } from '../../src/report/svg/frame.ts';
-import { reportSvg } from '../../src/report/svg/picture.ts';
+import { buildReportImpact } from '../../src/messages/report/sections.ts';
+import { buildSwimlanes, getOutageDuration, findOutages } from '../../src/domain/timeline/lanes.ts';
+import { computeTicks } from '../../src/report/svg/axis.ts';
+import { computePlotRange } from '../../src/report/svg/frame.ts';
+import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { theIncident } from '../support/incident-cast.ts';
 import { NOW } from '../support/observation.ts';
 import { anEntry, aSubject } from './subjects.ts';
@@ -46,7 +46,7 @@ const min = (at: number): number => (at - NOW) / MINUTE;
 
 describe('lanes', () => {
   test('stand in configuration order; a state lasts until another is seen, and began between two looks', () => {
-    const lanes = lanesOf(SUBJECT).map(({ member, segments }) => ({
+    const lanes = buildSwimlanes(SUBJECT).map(({ member, segments }) => ({
       member,
       segments: segments.map(({ state, earliest, from, to }) => [state, min(earliest), min(from), min(to)]),
     }));
@@ -81,7 +81,7 @@ describe('lanes', () => {
         members: ['m1', 'm2'],
       },
     );
-    expect(lanesOf(late).map(({ segments }) => segments.map(({ state, from }) => [state, min(from)]))).toEqual([
+    expect(buildSwimlanes(late).map(({ segments }) => segments.map(({ state, from }) => [state, min(from)]))).toEqual([
       [
         ['serving', 15],
         ['waiting', 20],
@@ -91,7 +91,7 @@ describe('lanes', () => {
   });
 
   test('a member that nobody looked at has an empty lane', () => {
-    expect(lanesOf(aSubject(NIGHT, { members: ['m1', 'm2', 'm9'] })).at(-1)).toEqual({
+    expect(buildSwimlanes(aSubject(NIGHT, { members: ['m1', 'm2', 'm9'] })).at(-1)).toEqual({
       cluster: 'prod',
       member: 'm9',
       segments: [],
@@ -101,7 +101,7 @@ describe('lanes', () => {
 
 describe('the outage', () => {
   test('begins with the first member that does not serve and is whole while none does', () => {
-    expect(outagesOf(lanesOf(SUBJECT)).map(({ from, to, whole }) => [min(from), min(to), whole])).toEqual([
+    expect(findOutages(buildSwimlanes(SUBJECT)).map(({ from, to, whole }) => [min(from), min(to), whole])).toEqual([
       [10, 20, false],
       [20, 30, true],
       [30, 40, false],
@@ -109,15 +109,15 @@ describe('the outage', () => {
   });
 
   test('is as long as the looks around it leave open, also where its parts follow one another', () => {
-    const outages = outagesOf(lanesOf(SUBJECT));
+    const outages = findOutages(buildSwimlanes(SUBJECT));
     expect(outages.map(({ earliest, until }) => [min(earliest), min(until)])).toEqual([
       [9, 19],
       [19, 29],
       [29, 39],
     ]);
-    expect(lengthOf(outages)).toEqual({ least: 29 * MINUTE, most: 31 * MINUTE });
-    expect(lengthOf(outages.filter(({ whole }) => whole))).toEqual({ least: 9 * MINUTE, most: 11 * MINUTE });
-    expect(impactOf(SUBJECT)).toMatchObject({
+    expect(getOutageDuration(outages)).toEqual({ least: 29 * MINUTE, most: 31 * MINUTE });
+    expect(getOutageDuration(outages.filter(({ whole }) => whole))).toEqual({ least: 9 * MINUTE, most: 11 * MINUTE });
+    expect(buildReportImpact(SUBJECT)).toMatchObject({
       sentences: [
         'At least one member was seen not to serve for 29 to 31 min.',
         'No member that was seen served for 9 to 11 min: nobody could manage the cluster then.',
@@ -132,12 +132,12 @@ describe('the outage', () => {
   test('ends when a step saw the member ready, not at the look after it', () => {
     const ready = { ...seen('m1', 'serving', 5, 4, 2), kind: 'step-done' } as const;
     const subject = aSubject([seen('m1', 'waiting', 0, null, 1), ready, seen('m1', 'serving', 19, 0, 3)]);
-    const [lane] = lanesOf(subject);
+    const [lane] = buildSwimlanes(subject);
     expect(lane?.segments.map(({ state, from, sequence }) => [state, min(from), sequence])).toEqual([
       ['waiting', 0, 1],
       ['serving', 5, 2],
     ]);
-    expect(impactOf(subject).members[0]?.out).toBe('4 to 5 min');
+    expect(buildReportImpact(subject).members[0]?.out).toBe('4 to 5 min');
   });
 
   test('that one look saw and the next did not is told as what it may have been at most', () => {
@@ -146,7 +146,9 @@ describe('the outage', () => {
       seen('m1', 'stopped', 10, 9, 2),
       seen('m1', 'serving', 11, 10, 3),
     ]);
-    expect(impactOf(subject).sentences[0]).toBe('At least one member was seen not to serve for at most 2 min.');
+    expect(buildReportImpact(subject).sentences[0]).toBe(
+      'At least one member was seen not to serve for at most 2 min.',
+    );
   });
 
   test('is none while every member serves, or nobody knows', () => {
@@ -155,7 +157,7 @@ describe('the outage', () => {
       seen('m2', 'unknown', 0, null, 2),
       seen('m1', 'serving', 9, 8, 3),
     ]);
-    expect(outagesOf(lanesOf(calm))).toEqual([]);
+    expect(findOutages(buildSwimlanes(calm))).toEqual([]);
   });
 });
 
@@ -166,21 +168,21 @@ describe('the axis', () => {
     [5 * 24 * 60 * MINUTE, ['12:00', '00:00', '12:00']],
     [90 * 24 * 60 * MINUTE, ['3 Dec 2026']],
   ])('has round moments over %i ms, no more than fit', (length, first) => {
-    const ticks = ticksOf({ from: NOW, to: NOW + length }, 12);
+    const ticks = computeTicks({ from: NOW, to: NOW + length }, 12);
     expect(ticks.length).toBeLessThanOrEqual(13);
     expect(ticks.length).toBeGreaterThan(4);
     expect(ticks.slice(0, first.length).map(({ label }) => label)).toEqual(first);
   });
 
   test('says the date at the first tick and where a day begins, not in between', () => {
-    const ticks = ticksOf({ from: NOW, to: NOW + 30 * 60 * MINUTE }, 12);
+    const ticks = computeTicks({ from: NOW, to: NOW + 30 * 60 * MINUTE }, 12);
     expect(ticks.filter(({ date }) => date !== null).map(({ date }) => date)).toEqual(['23 Nov 2026', '24 Nov 2026']);
   });
 });
 
 describe('the picture', () => {
   test('draws each state with its own pattern, and the soft edge between two', () => {
-    const svg = reportSvg(SUBJECT, 'light');
+    const svg = renderSvgReport(SUBJECT, 'light');
     expect(svg).toMatch(/<path d="[^"]+" class="lt-l-crash-looping"/);
     expect(svg).toContain('url(#lt-g-serving-crash-looping)');
     expect(svg).toContain('>9 to 11 min</text>');
@@ -188,13 +190,13 @@ describe('the picture', () => {
   });
 
   test('follows the reader’s setting only where it may', () => {
-    expect(reportSvg(SUBJECT, 'auto')).toContain('prefers-color-scheme:dark');
-    expect(reportSvg(SUBJECT, 'dark')).not.toContain('@media');
+    expect(renderSvgReport(SUBJECT, 'auto')).toContain('prefers-color-scheme:dark');
+    expect(renderSvgReport(SUBJECT, 'dark')).not.toContain('@media');
   });
 
   test('as pixels has every sign once, and no words that nobody could read', () => {
     const twice = [...NIGHT, anEntry({ sequence: 8, happenedAt: NOW + 60 * MINUTE, text: 'the same moment' })];
-    const bare = reportSvg(aSubject(twice, { members: ['m1', 'm2'] }), 'light', 'bare');
+    const bare = renderSvgReport(aSubject(twice, { members: ['m1', 'm2'] }), 'light', 'bare');
     const signs = bare.split('M-5.5 -5.5H5.5V3.5H0L-3 6.5V3.5H-5.5Z').length - 1;
     expect(signs).toBe(2);
     expect(bare).not.toContain('the same moment');
@@ -209,8 +211,8 @@ describe('the picture', () => {
       text: 'skew',
     });
     const subject = aSubject([old, ...NIGHT], { members: ['m1', 'm2'], incident });
-    const svg = reportSvg(subject);
-    expect(picturedRange(subject)).toEqual({ from: NOW - 40 * MINUTE, to: NOW + 60 * MINUTE });
+    const svg = renderSvgReport(subject);
+    expect(computePlotRange(subject)).toEqual({ from: NOW - 40 * MINUTE, to: NOW + 60 * MINUTE });
     expect(svg).toContain('One entry is older than this and at the left edge.');
     expect(svg).toContain('data-entry="9"');
     expect(svg).toContain('>04:30</text>');
@@ -223,12 +225,12 @@ describe('the picture', () => {
       seen('m1', 'serving', 55, 54, 2),
       anEntry({ sequence: 3, happenedAt: NOW + 60 * MINUTE }),
     ];
-    const svg = reportSvg(aSubject(night, { members: ['m1'], incident }));
+    const svg = renderSvgReport(aSubject(night, { members: ['m1'], incident }));
     expect(svg).toContain('no member serves, 54 to 55 min');
   });
 
   test('names what it does not draw', () => {
     const many = Array.from({ length: 70 }, (_, index) => `m${index}`);
-    expect(reportSvg(aSubject(NIGHT, { members: many }))).toContain('6 more members are not drawn.');
+    expect(renderSvgReport(aSubject(NIGHT, { members: many }))).toContain('6 more members are not drawn.');
   });
 });

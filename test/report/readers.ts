@@ -1,6 +1,6 @@
 /** Readers that take each text format apart again, to what it says of every entry. */
 import { z } from 'zod';
-import { CSV_COLUMNS, uncell } from '../../src/report/csv.ts';
+import { CSV_COLUMNS, unescapeCell } from '../../src/report/csv.ts';
 import type { TextFormat } from '../../src/report/formats.ts';
 import { allOf, readCsv, readMarkdownRows, readMarkup, textIn, type Read } from './subjects.ts';
 
@@ -27,7 +27,7 @@ export const READERS: Readonly<Record<TextFormat, (text: string) => readonly Rea
       .map((row) => ({
         id: Number(row[0]),
         at: (row[1] ?? '').slice(0, 19),
-        text: uncell(row[CSV_COLUMNS.indexOf('text')] ?? ''),
+        text: unescapeCell(row[CSV_COLUMNS.indexOf('text')] ?? ''),
       })),
   html: (text) => {
     const [table] = allOf(readMarkup(text, true), ({ attributes }) => attributes['id'] === 'timeline');

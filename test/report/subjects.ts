@@ -1,7 +1,7 @@
 /** Small subjects for tests of the exports, and readers that take every format apart again. */
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { createSubject, type ReportSubject, type SubjectInput } from '../../src/domain/timeline/subject.ts';
+import { createReportSubject, type ReportSubject, type ReportSubjectInput } from '../../src/domain/timeline/subject.ts';
 import { anEntry as recorded } from '../support/entry.ts';
 import { NOW } from '../support/observation.ts';
 
@@ -22,8 +22,8 @@ export function anEntry(part: Partial<TimelineEntry> = {}): TimelineEntry {
   });
 }
 
-export function aSubject(entries: readonly TimelineEntry[], part: Partial<SubjectInput> = {}): ReportSubject {
-  return createSubject({
+export function aSubject(entries: readonly TimelineEntry[], part: Partial<ReportSubjectInput> = {}): ReportSubject {
+  return createReportSubject({
     kind: 'cluster',
     name: 'prod',
     cluster: 'prod',

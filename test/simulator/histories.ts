@@ -1,7 +1,7 @@
 /** Histories that several tests of the simulated cluster start from. */
 import { expect } from 'vitest';
 import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
-import { boot } from '../../src/simulator/stage.ts';
+import { bootCluster } from '../../src/simulator/stage.ts';
 import { simulate } from './simulation.ts';
 import type { Simulation, SimulationOptions } from './simulation.ts';
 
@@ -11,7 +11,7 @@ export const ALL = ['m1', 'm2', 'm3'];
 
 export function booted(options: SimulationOptions = {}): Simulation {
   const simulation = simulate(options);
-  boot(simulation);
+  bootCluster(simulation);
   expect(simulation.phases().slice(0, 3)).toEqual(['serving', 'serving', 'serving']);
   return simulation;
 }

@@ -13,9 +13,9 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
-import { ensureRehearsal, stopRehearsal } from '../../src/simulator/ensure.ts';
+import { ensureSimulator, stopSimulator } from '../../src/simulator/ensure.ts';
 import { findUnprefixedPath } from '../../src/simulator/host/run-text.ts';
-import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
+import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { SILENT } from '../support/silent-log.ts';
 import { CLI } from '../support/build.ts';
@@ -24,12 +24,12 @@ import ssh2 from 'ssh2';
 const COMMON = '"$LOCKSTEP_ROOT/var/snap/lxd/common"';
 
 let dir: string;
-let rehearsal: Rehearsal;
+let rehearsal: Simulator;
 let transport: Transport;
 
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'lockstep-host-'));
-  rehearsal = await runRehearsal({ scenario: 'healthy', dir, idleMs: 0 });
+  rehearsal = await runSimulator({ scenario: 'healthy', dir, idleMs: 0 });
   transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
 });
 
@@ -205,13 +205,13 @@ systemctl is-active snap.lxd.daemon; pgrep -f '^\\[lxc monitor\\]'`;
 describe('life', () => {
   test('what was closed comes back as it was: same places, keys, rows and instances', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lockstep-again-'));
-    const first = await runRehearsal({ scenario: 'downgraded-all', dir: folder, idleMs: 0 });
+    const first = await runSimulator({ scenario: 'downgraded-all', dir: folder, idleMs: 0 });
     const pids = first.world.state.members.map((member) => member.instances.map(({ pid }) => pid));
     const knownHosts = readFileSync(join(folder, 'known_hosts'), 'utf8');
     await first.close();
     expect(existsSync(join(folder, 'rehearsal.json'))).toBe(false);
 
-    const second = await runRehearsal({ scenario: 'downgraded-all', dir: folder, idleMs: 0 });
+    const second = await runSimulator({ scenario: 'downgraded-all', dir: folder, idleMs: 0 });
 
     expect(second.info.members).toEqual(first.info.members);
     expect(second.world.state.members.map((member) => member.instances.map(({ pid }) => pid))).toEqual(pids);
@@ -223,12 +223,12 @@ describe('life', () => {
   });
 
   test('a second one in the same directory is refused', async () => {
-    await expect(runRehearsal({ scenario: 'healthy', dir })).rejects.toThrow('one runs in');
+    await expect(runSimulator({ scenario: 'healthy', dir })).rejects.toThrow('one runs in');
   });
 
   test('one that nobody uses ends by itself', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lockstep-idle-'));
-    const idle = await runRehearsal({ scenario: 'healthy', dir: folder, idleMs: 1 });
+    const idle = await runSimulator({ scenario: 'healthy', dir: folder, idleMs: 1 });
 
     await idle.ended;
 
@@ -240,15 +240,15 @@ describe('life', () => {
     const folder = mkdtempSync(join(tmpdir(), 'lockstep-child-'));
     const command = [process.execPath, CLI];
 
-    const started = await ensureRehearsal({ dir: folder, scenario: 'healthy', command });
-    const found = await ensureRehearsal({ dir: folder, scenario: null, command });
+    const started = await ensureSimulator({ dir: folder, scenario: 'healthy', command });
+    const found = await ensureSimulator({ dir: folder, scenario: null, command });
 
     expect([started.started, found.started]).toEqual([true, false]);
     expect(found.pid).toBe(started.pid);
-    expect(await stopRehearsal(folder)).toBe(true);
+    expect(await stopSimulator(folder)).toBe(true);
     expect(existsSync(`/proc/${String(started.pid)}`) && isRunning(started.pid)).toBe(false);
     expect(processesBelow(folder)).toEqual([]);
-    expect(await stopRehearsal(folder)).toBe(false);
+    expect(await stopSimulator(folder)).toBe(false);
     rmSync(folder, { recursive: true, force: true });
   });
 });

@@ -11,9 +11,9 @@ import { startWatch } from '../../src/app/watch/start-watch.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createLockstep } from '../../src/bootstrap.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
-import { createOfferReader } from '../../src/probe/offers.ts';
+import { createUpdateReader } from '../../src/probe/offers.ts';
 import { createProber } from '../../src/probe/probe.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT } from '../support/silent-log.ts';
 
@@ -22,7 +22,7 @@ const PERIOD_MS = 500;
 test('a newer revision in the channel becomes one message, also after a restart', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-channel-'));
   const texts: string[] = [];
-  const rehearsal = await runRehearsal({
+  const rehearsal = await runSimulator({
     scenario: 'newer-in-channel',
     dir: join(dir, 'rehearsal'),
     idleMs: 0,
@@ -60,7 +60,7 @@ test('a newer revision in the channel becomes one message, also after a restart'
     let looks = 0;
     await new Promise<void>((resolve) => {
       const watch = startWatch(deps, {
-        onLook: () => {
+        onProbe: () => {
           looks += 1;
           if (isEnough(looks)) void watch.stop().then(resolve);
         },
@@ -96,7 +96,7 @@ test('a newer revision in the channel becomes one message, also after a restart'
 
 test('a store that hangs or refuses on a member is unknown, and no probe waits for it', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-store-'));
-  const rehearsal = await runRehearsal({ scenario: 'newer-in-channel', dir, idleMs: 0 });
+  const rehearsal = await runSimulator({ scenario: 'newer-in-channel', dir, idleMs: 0 });
   const [first, second] = rehearsal.world.state.members;
   first!.faults.store = 'hangs';
   second!.faults.store = 'refuses';
@@ -105,7 +105,7 @@ test('a store that hangs or refuses on a member is unknown, and no probe waits f
   const connect = () => createSshTransport(parts);
   const transport = connect();
   const ids = createIds();
-  const reader = createOfferReader({ connect, ids });
+  const reader = createUpdateReader({ connect, ids });
   const prober = createProber({ ...parts, transport, ids, releases: releaseTable, patterns: logPatterns });
   const stopping = new AbortController();
   try {

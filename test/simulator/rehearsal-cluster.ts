@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import type { Series } from '../../src/simulator/builds.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
 import type { MakeCluster } from '../contract/cluster.ts';
 
 /** Called at the top of a test file; the directory goes with the file. */
@@ -12,7 +12,7 @@ export function rehearsalOf(series: Series): MakeCluster {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-rehearsal-'));
   afterAll(() => rmSync(dir, { recursive: true, force: true }));
   return async (scenario) => {
-    const rehearsal = await runRehearsal({ scenario, series, dir, idleMs: 0, fresh: true });
+    const rehearsal = await runSimulator({ scenario, series, dir, idleMs: 0, fresh: true });
     return { config: rehearsal.config, dispose: () => rehearsal.close() };
   };
 }

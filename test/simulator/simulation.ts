@@ -1,20 +1,20 @@
 /** A simulated cluster without files and processes: memory for a disk, numbers for pids, a clock that a test moves. */
-import { buildsOf } from '../../src/simulator/builds.ts';
+import { getSeriesBuilds } from '../../src/simulator/builds.ts';
 import type { Series, SeriesBuilds } from '../../src/simulator/builds.ts';
-import { layOut, makeClusterState } from '../../src/simulator/model/create.ts';
-import { makeMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
-import { nodesOf } from '../../src/simulator/model/tables.ts';
+import { initializeWorld, createClusterState } from '../../src/simulator/model/create.ts';
+import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
+import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import { TIMING } from '../../src/simulator/model/timing.ts';
 import type { Timing } from '../../src/simulator/model/timing.ts';
-import type { MemberState } from '../../src/simulator/model/types.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { PATCH_FILE } from '../../src/simulator/model/world.ts';
 import type { MemberDisk, Processes, World } from '../../src/simulator/model/world.ts';
-import { makeStage } from '../../src/simulator/stage.ts';
-import type { Stage } from '../../src/simulator/stage.ts';
+import { createScenarioActions } from '../../src/simulator/stage.ts';
+import type { ScenarioActions } from '../../src/simulator/stage.ts';
 
 const START_MS = Date.parse('2026-11-23T04:00:00Z');
 
-export interface Simulation extends Stage {
+export interface Simulation extends ScenarioActions {
   readonly builds: SeriesBuilds;
   phases(): readonly string[];
   /** `api_extensions` of every row. */
@@ -44,9 +44,9 @@ function fakeProcesses(): Processes {
 }
 
 export function simulate(options: SimulationOptions = {}): Simulation {
-  const builds = buildsOf(options.series ?? '5.21', options.pair ?? 'plain');
+  const builds = getSeriesBuilds(options.series ?? '5.21', options.pair ?? 'plain');
   const first = options.from === 'lower' ? builds.lower : builds.higher;
-  const state = makeClusterState({
+  const state = createClusterState({
     builds: [builds.higher, builds.lower],
     revision: first.revision,
     tracking: builds.tracking,
@@ -55,21 +55,21 @@ export function simulate(options: SimulationOptions = {}): Simulation {
     seed: options.seed ?? 7,
     addressOf: (index) => `10.0.0.${String(index + 1)}:8443`,
   });
-  const disks = new Map(state.members.map((member) => [member.name, makeMemoryDisk(() => state.now)]));
-  const diskOf = (name: string): MemberDisk => disks.get(name) ?? makeMemoryDisk(() => state.now);
+  const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now)]));
+  const diskOf = (name: string): MemberDisk => disks.get(name) ?? createMemoryDisk(() => state.now);
   const world: World = {
     state,
     timing: { ...TIMING, ...options.timing },
     processes: fakeProcesses(),
-    disk: (member: MemberState) => diskOf(member.name),
+    disk: (member: SimulatedMember) => diskOf(member.name),
   };
-  layOut(world);
-  const stage = makeStage(world, builds);
+  initializeWorld(world);
+  const stage = createScenarioActions(world, builds);
   return {
     ...stage,
     builds,
     phases: () => state.members.map((member) => member.daemon?.phase ?? member.unit.active),
-    counts: () => nodesOf(state.database).map((row) => row.extensions),
+    counts: () => listNodeRows(state.database).map((row) => row.extensions),
     hasPatch: (name) => diskOf(name).read(PATCH_FILE) !== null,
     file: (name, path) => diskOf(name).read(path),
   };

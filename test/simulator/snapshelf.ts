@@ -1,6 +1,6 @@
 /** `snap` and its neighbours on members of a simulation, with snap files in memory. */
 import type { Build } from '../../src/simulator/model/types.ts';
-import type { Answer, Reply, SnapFiles, Tool, ToolContext } from '../../src/simulator/tools/answer.ts';
+import type { ToolResult, ToolReply, SnapFiles, Tool, ToolContext } from '../../src/simulator/tools/answer.ts';
 import { snap } from '../../src/simulator/tools/snap.ts';
 import { systemctl } from '../../src/simulator/tools/systemctl.ts';
 import type { Simulation } from './simulation.ts';
@@ -49,11 +49,11 @@ export function makeSnapshelf(simulation: Simulation) {
     };
   }
 
-  const ask = (tool: Tool, name: string, line: string): Reply =>
+  const ask = (tool: Tool, name: string, line: string): ToolReply =>
     tool(contextOf(name), { tool: '', argv: line.split(' '), stdin: '', root: true });
 
   /** Waits up to two minutes of simulated time. */
-  function answerOf(tool: Tool, name: string, line: string): Answer {
+  function answerOf(tool: Tool, name: string, line: string): ToolResult {
     const reply = ask(tool, name, line);
     for (let tenths = 0; tenths < 1200; tenths += 1) {
       const answer = typeof reply === 'function' ? reply() : reply;

@@ -1,6 +1,6 @@
 /** Stopping, quorum and heartbeats of the simulated cluster, as real daemons, the snap's scripts and systemd have them. */
 import { describe, expect, test } from 'vitest';
-import { killDaemon, processDied, signalArrived } from '../../src/simulator/model/advance.ts';
+import { killDaemon, onDaemonProcessExit, onDaemonSignal } from '../../src/simulator/model/advance.ts';
 import { addChange, START_STEPS } from '../../src/simulator/model/snapd.ts';
 import { stopUnit } from '../../src/simulator/model/unit.ts';
 import { lxcfsPids } from '../../src/simulator/processes.ts';
@@ -11,7 +11,7 @@ describe('stopping', () => {
   test('SIGTERM ends a serving daemon cleanly: state shutdown, no restart, instances go on', () => {
     const simulation = booted();
     const member = simulation.member('m1');
-    signalArrived(simulation.world, 'm1', member.daemon?.pid ?? 0, 'TERM');
+    onDaemonSignal(simulation.world, 'm1', member.daemon?.pid ?? 0, 'TERM');
 
     simulation.pass(5);
 
@@ -49,7 +49,7 @@ describe('stopping', () => {
 
     simulation.world.disk(member).write(STATE_FILE, 'crashed\n');
     stopUnit(simulation.world, member, null);
-    processDied(simulation.world, 'm1', member.daemon.pid);
+    onDaemonProcessExit(simulation.world, 'm1', member.daemon.pid);
     simulation.pass(5);
 
     expect(member.daemon).toBeNull();
@@ -77,7 +77,7 @@ describe('stopping', () => {
     while (member.daemon === null) simulation.pass(0.05);
     const { restarts } = member.unit;
 
-    processDied(simulation.world, 'm1', member.daemon.pid);
+    onDaemonProcessExit(simulation.world, 'm1', member.daemon.pid);
     simulation.pass(1);
 
     expect(member.unit.restarts).toBe(restarts + 1);

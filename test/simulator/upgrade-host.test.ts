@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
-import { stageText, stagingProgressText } from '../../src/lxd/staging.ts';
+import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
+import { buildStageScript, buildStagingProgressScript } from '../../src/lxd/staging.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT } from '../support/silent-log.ts';
-import { STORE } from '../../src/lxd/shell/store.ts';
+import { STORE_ACCESS } from '../../src/lxd/shell/store.ts';
 
 const OLD = '38767';
 const NEXT = '39480';
@@ -18,10 +18,10 @@ const DIR = 'd="$LOCKSTEP_ROOT/var/lib/lockstep/upgrade"; mkdir -p "$d"';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
 const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
-let rehearsal: Rehearsal;
+let rehearsal: Simulator;
 
 beforeAll(async () => {
-  rehearsal = await runRehearsal({ scenario: 'upgrade-due', dir, idleMs: 0 });
+  rehearsal = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
 });
 
 afterAll(async () => {
@@ -45,10 +45,12 @@ async function run(name: string, text: string): Promise<string> {
 test('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', {
   tags: 'long',
 }, async () => {
-  const [first, second] = await Promise.all(['m1', 'm2'].map((name) => run(name, stageText({ revision: NEXT }))));
+  const [first, second] = await Promise.all(
+    ['m1', 'm2'].map((name) => run(name, buildStageScript({ revision: NEXT }))),
+  );
   expect(first).toMatch(new RegExp(`revision=${NEXT} version=5\\.21\\.5-8f1d0c2 sha256=[0-9a-f]{64} bytes=32000000`));
   expect(second).toBe(first);
-  expect(await run('m1', stagingProgressText())).toContain('at=staged bytes=32000000 of=32000000');
+  expect(await run('m1', buildStagingProgressScript())).toContain('at=staged bytes=32000000 of=32000000');
   const staged = await run('m1', `${DIR}; cat "$d/staged"; ls "$d/read"/*`);
   expect(staged).toMatch(/base=core24\nhas-base=yes\nsnapd-wanted=2\.39\nsnapd=2\.63\n/);
 });
@@ -70,7 +72,7 @@ test('snap info names the newest of another track, too', async () => {
 
 test('a timer of the host opens a closed store, whoever is gone', { tags: 'long' }, async () => {
   const text = `R=$LOCKSTEP_ROOT old_store=ours
-${STORE.replace('+ 1800', '+ 2')}close_store; snap get system store.access
+${STORE_ACCESS.replace('+ 1800', '+ 2')}close_store; snap get system store.access
 while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; systemctl is-active lockstep-store.timer`;
   expect(await run('m3', text)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
 });

@@ -6,20 +6,20 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
-import { STAGE, stageText } from '../../src/lxd/staging.ts';
+import { STAGE_KIND, buildStageScript } from '../../src/lxd/staging.ts';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
-import { runRehearsal } from '../../src/simulator/run.ts';
-import type { Rehearsal } from '../../src/simulator/run.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
+import type { Simulator } from '../../src/simulator/run.ts';
 import { repairCluster, requireCluster } from '../contract/cluster.ts';
 import { SILENT } from '../support/silent-log.ts';
 
 const NEXT = '39480';
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-run-'));
 const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
-let rehearsal: Rehearsal;
+let rehearsal: Simulator;
 
 beforeAll(async () => {
-  rehearsal = await runRehearsal({ scenario: 'upgrade-due', dir, idleMs: 0 });
+  rehearsal = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
 });
 
 afterAll(async () => {
@@ -35,7 +35,7 @@ async function onEach(text: string): Promise<readonly string[]> {
       const target = { cluster: cluster.name, member, ssh: { ...cluster.ssh, sudo: true } };
       const outcome = await transport.exec(target, { text, timeoutMs: 120_000 });
       if (outcome.kind !== 'exited') return outcome.kind;
-      const result = parseStepResult(STAGE, outcome.stdout, outcome.code);
+      const result = parseStepResult(STAGE_KIND, outcome.stdout, outcome.code);
       return result.kind === 'said' ? result.status : Buffer.from(outcome.stdout).toString();
     }),
   );
@@ -44,7 +44,7 @@ async function onEach(text: string): Promise<readonly string[]> {
 test('all members get the new LXD, keep their cohort and find the store open', async () => {
   expect(
     await onEach(`mkdir -p "$LOCKSTEP_ROOT/snap/core24/current"
-${stageText({ revision: NEXT })}`),
+${buildStageScript({ revision: NEXT })}`),
   ).toEqual(['done', 'done', 'done']);
   const done = await repairCluster(rehearsal.config, {
     scenario: 'upgrade-due',

@@ -1,6 +1,6 @@
 /** Members that wait: ahead before the fix, in both directions with it, as real daemons did in the lab. */
 import { describe, expect, test } from 'vitest';
-import { signalArrived } from '../../src/simulator/model/advance.ts';
+import { onDaemonSignal } from '../../src/simulator/model/advance.ts';
 import { ALL, booted, impactOf, LOG_FILE, STATE_FILE } from './histories.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -57,7 +57,7 @@ describe('members ahead', () => {
     const simulation = upgraded();
     const pid = simulation.member('m1').daemon?.pid ?? 0;
 
-    signalArrived(simulation.world, 'm1', pid, 'TERM');
+    onDaemonSignal(simulation.world, 'm1', pid, 'TERM');
     simulation.pass(30);
     expect(simulation.phases()[0]).toBe('waiting');
 
@@ -108,7 +108,7 @@ describe('with the fix', () => {
     simulation.refresh(['m3'], simulation.builds.lower.revision);
     simulation.pass(30);
 
-    signalArrived(simulation.world, 'm3', simulation.member('m3').daemon?.pid ?? 0, 'PWR');
+    onDaemonSignal(simulation.world, 'm3', simulation.member('m3').daemon?.pid ?? 0, 'PWR');
     simulation.pass(2);
 
     expect(simulation.member('m3').daemon).toBeNull();

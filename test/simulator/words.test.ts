@@ -1,12 +1,12 @@
 /** Words and exit codes of `snap` and `systemctl`, held against what snapd 2.68 and systemd answered on real members. */
 import { describe, expect, test } from 'vitest';
-import type { Answer, Tool, ToolContext } from '../../src/simulator/tools/answer.ts';
+import type { ToolResult, Tool, ToolContext } from '../../src/simulator/tools/answer.ts';
 import { snap } from '../../src/simulator/tools/snap.ts';
 import { systemctl } from '../../src/simulator/tools/systemctl.ts';
 import { booted, downgraded } from './histories.ts';
 import type { Simulation } from './simulation.ts';
 
-function asked(simulation: Simulation, tool: Tool, line: string): Answer {
+function asked(simulation: Simulation, tool: Tool, line: string): ToolResult {
   const context = { world: simulation.world, member: simulation.member('m1') } as ToolContext;
   const reply = tool(context, { tool: '', argv: line.split(' '), stdin: '', root: true });
   for (let seconds = 0; seconds < 60; seconds += 1) {

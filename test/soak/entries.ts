@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readArchive } from '../../src/adapters/sqlite/archive-file.ts';
 import { openAudit } from '../../src/adapters/sqlite/audit.ts';
-import { dataFiles } from '../../src/adapters/sqlite/data-files.ts';
+import { getDataFiles } from '../../src/adapters/sqlite/data-files.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 
 export function entriesNow(dataDir: string): readonly TimelineEntry[] {
@@ -19,7 +19,7 @@ export function entriesNow(dataDir: string): readonly TimelineEntry[] {
 export async function archivedEntries(
   dataDir: string,
 ): Promise<{ readonly files: number; readonly entries: readonly TimelineEntry[] }> {
-  const { archives } = dataFiles(dataDir);
+  const { archives } = getDataFiles(dataDir);
   const files = existsSync(archives) ? readdirSync(archives).filter((name) => name.endsWith('.gz')) : [];
   const entries: TimelineEntry[] = [];
   for (const file of files) {

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString, getHeapCodeStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { observe } from '../../src/cli/monitoring.ts';
+import { startMonitoringServer } from '../../src/cli/monitoring.ts';
 import { startService, type Service } from '../../src/cli/service.ts';
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 import type { Log } from '../../src/ports/system.ts';
@@ -72,7 +72,14 @@ const log: Log = {
 };
 
 /** Once for a process, as in `lockstep start`: prom-client can't stop what it measures of the process. */
-const observed = observe({ port: 0, host: '127.0.0.1', version: '0.0.0', clock: realClock, timers: realTimers, log });
+const observed = startMonitoringServer({
+  port: 0,
+  host: '127.0.0.1',
+  version: '0.0.0',
+  clock: realClock,
+  timers: realTimers,
+  log,
+});
 
 async function start({ configPath, dataDir, slack, discord, watchEveryMs }: ServicePlace): Promise<void> {
   const clusters = clustersFor(configPath, { slack: true, discord: true });
@@ -91,14 +98,14 @@ async function start({ configPath, dataDir, slack, discord, watchEveryMs }: Serv
     localChecks: () => Promise.resolve([]),
     // The shortest that the configuration takes is 30 days; here a month has to be enough to see archives.
     keep: () => ({ runsMs: DAY_MS, exportsMs: DAY_MS }),
-    say: () => undefined,
+    print: () => undefined,
     observed: {
       ...observed,
       metrics: {
         ...observed.metrics,
-        looked(look) {
+        recordProbe(look) {
           looks += 1;
-          observed.metrics.looked(look);
+          observed.metrics.recordProbe(look);
         },
       },
     },
@@ -106,7 +113,7 @@ async function start({ configPath, dataDir, slack, discord, watchEveryMs }: Serv
   });
   if (!started.ok) throw new Error(started.error.text);
   running = started.value;
-  await running.greeted;
+  await running.chatsStarted;
 }
 
 async function see(): Promise<Sight> {

@@ -8,9 +8,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { layoutOf } from '../../src/simulator/host/layout.ts';
-import type { ClusterState } from '../../src/simulator/model/types.ts';
-import { runRehearsal, type Rehearsal } from '../../src/simulator/run.ts';
+import { buildLayout } from '../../src/simulator/host/layout.ts';
+import type { SimulatedCluster } from '../../src/simulator/model/types.ts';
+import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { DISCORD, openDiscord, openSlack, SLACK, type Cleanup } from '../e2e/support/chat-world.ts';
 import { buttonLabels } from '../e2e/support/sides.ts';
 import type { SlackServer } from '../support/slack/server.ts';
@@ -57,8 +57,8 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
     members.remove();
     data.remove();
   });
-  const layout = layoutOf(members.path);
-  let rehearsal: Rehearsal | null = null;
+  const layout = buildLayout(members.path);
+  let rehearsal: Simulator | null = null;
   let opened = { scenario: 'healthy', seed: 1 };
   cleanup.push(async () => rehearsal?.close());
 
@@ -82,7 +82,7 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
   /** The scripts of the members ask the machine for the time, through a stand-in that adds this. */
   const tellMembers = (): void => {
     for (const { name } of rehearsal?.world.state.members ?? []) {
-      writeFileSync(join(layout.talkOf(name), 'clock-offset'), `${String(time.aheadMs() / 1000)}\n`);
+      writeFileSync(join(layout.ipcDirOf(name), 'clock-offset'), `${String(time.aheadMs() / 1000)}\n`);
     }
   };
   const leap = async (aheadMs: number): Promise<void> => {
@@ -93,7 +93,7 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
   };
   const open = async (fresh: boolean): Promise<void> => {
     await rehearsal?.close();
-    rehearsal = await runRehearsal({ ...opened, dir: members.path, idleMs: 0, fresh });
+    rehearsal = await runSimulator({ ...opened, dir: members.path, idleMs: 0, fresh });
     tellMembers();
   };
   await open(true);
@@ -197,7 +197,7 @@ async function found<T>(chat: Pick<SlackServer, 'until'>, find: () => T | undefi
 }
 
 /** What was due is due as much later. */
-function skip(state: ClusterState, nowMs: number): void {
+function skip(state: SimulatedCluster, nowMs: number): void {
   const shift = Math.max(0, nowMs - state.now);
   state.now += shift;
   state.agenda = state.agenda.map((entry) => ({ ...entry, at: entry.at + shift }));

@@ -1,6 +1,12 @@
 /** Arbitrary observations for property tests: each fact present, odd or missing, independent of what LXD would really show. */
 import * as fc from 'fast-check';
-import type { LogFact, MemberFacts, NodeRow, NodesTable, Reach } from '../../src/domain/observation/observation.ts';
+import type {
+  LogFact,
+  MemberFacts,
+  NodeRow,
+  NodesTable,
+  Reachability,
+} from '../../src/domain/observation/observation.ts';
 import type { BuildName } from './builds.ts';
 import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 import { NOW } from './observation.ts';
@@ -94,7 +100,7 @@ const overrides: fc.Arbitrary<Partial<MemberFacts>> = fc.record(
   { requiredKeys: [] },
 );
 
-const reach: fc.Arbitrary<Reach> = fc.constantFrom<Reach>(
+const reach: fc.Arbitrary<Reachability> = fc.constantFrom<Reachability>(
   { kind: 'unreachable', text: 'x' },
   { kind: 'auth-failed', text: 'x' },
   { kind: 'host-key-refused', reason: 'changed', text: 'x' },

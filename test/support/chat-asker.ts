@@ -3,10 +3,10 @@ import { setImmediate } from 'node:timers/promises';
 import { COMMANDS } from '../../commands/index.ts';
 import type { AppDeps } from '../../src/app/context/deps.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import type { ChatPort, Rendered } from '../../src/ports/chat.ts';
+import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 
-export function createAsker(deps: AppDeps): (line: string) => Promise<readonly Rendered[]> {
-  const posted: Rendered[] = [];
+export function createAsker(deps: AppDeps): (line: string) => Promise<readonly RenderedMessage[]> {
+  const posted: RenderedMessage[] = [];
   const chat: ChatPort = {
     platform: 'slack',
     post(_address, rendered) {

@@ -1,11 +1,11 @@
-import type { createPresent } from '../../src/app/run/present.ts';
+import type { createCardRenderer } from '../../src/app/run/present.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import type { Card, Store } from '../../src/ports/store.ts';
 
 /** What the outbox does, without its waiting and retrying. */
 export async function deliverCards(
   store: Store,
-  present: ReturnType<typeof createPresent>,
+  present: ReturnType<typeof createCardRenderer>,
   chat: ChatPort,
   now: number,
 ): Promise<void> {

@@ -3,22 +3,34 @@ import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { actOf, causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
-import { evidenceWords } from '../../src/messages/evidence.ts';
+import {
+  formatFindingAction,
+  formatFindingCause,
+  formatRemediationText,
+  formatFindingTitle,
+} from '../../src/messages/findings/index.ts';
+import { formatEvidence } from '../../src/messages/evidence.ts';
 import { observationOf } from './observation.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { phraseText } from '../../src/domain/common/rich-text.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 export function evidenceInWords({ says, ...one }: Evidence) {
-  return { ...one, text: evidenceWords({ says }) };
+  return { ...one, text: formatEvidence({ says }) };
 }
 
 /** Also as it is read. */
 export function inWords(finding: Finding) {
-  const way = { ...finding.way, act: phraseText(actOf(finding)) };
+  const way = { ...finding.way, act: richTextToString(formatFindingAction(finding)) };
   const evidence = finding.evidence.map(evidenceInWords);
-  return { ...finding, evidence, title: titleOf(finding), cause: causeOf(finding), way, next: nextOf(finding) };
+  return {
+    ...finding,
+    evidence,
+    title: formatFindingTitle(finding),
+    cause: formatFindingCause(finding),
+    way,
+    next: formatRemediationText(finding),
+  };
 }
 
 export function diagnoseInWords(observation: ClusterObservation) {

@@ -3,12 +3,12 @@ import { checkApprovals } from '../../src/app/run/approvers.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { BackupPolicy } from '../../src/domain/observation/cluster.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import { newRun } from '../../src/domain/run/new-run.ts';
+import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
-import type { Undo } from '../../src/domain/plan/effects.ts';
+import type { RollbackTarget } from '../../src/domain/plan/effects.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../src/engine/failpoints.ts';
@@ -94,8 +94,8 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
     store,
     transport: world.transport,
     prober: world.prober,
-    catalogue: world.catalogue,
-    markers: markers.of('here'),
+    catalog: world.catalogue,
+    leaseClient: markers.of('here'),
     releases: RELEASES,
     findCluster: (name) => (name === cluster.name ? cluster : undefined),
     clock: time.clock,
@@ -105,15 +105,15 @@ export async function aRig(options: RigOptions = {}): Promise<Rig> {
     failpoints,
     checkApprovals: (run, scope) => checkApprovals({ store, clusters: [cluster], clock: time.clock }, run, scope),
     onChange: () => undefined,
-    tell: (_run, words) => void told.push(words),
-    onStranded: (run) => void stranded.push(run),
+    notify: (_run, words) => void told.push(words),
+    onOrphaned: (run) => void stranded.push(run),
   };
   await draftApproved(store, world, time, options);
   const life = { isOver: false };
   const mortals = (end: { isOver: boolean }): Partial<RunnerDeps> => ({
     store: mortal(store, end),
     transport: mortal(world.transport, end),
-    markers: mortal(deps.markers, end),
+    leaseClient: mortal(deps.leaseClient, end),
   });
   const runner = createRunner({ ...deps, ...mortals(life) });
   const run = async (): Promise<Run> => (await store.findRun(RUN))!;
@@ -145,7 +145,7 @@ interface DraftOptions {
   readonly run?: RunId;
   readonly strategy?: Strategy;
   readonly to?: string;
-  readonly undo?: Undo;
+  readonly undo?: RollbackTarget;
   /** What is approved instead of the plan that would be made. */
   readonly altered?: (plan: Plan) => Plan;
 }
@@ -172,7 +172,7 @@ async function draftApproved(
         confirmStop: null,
         run: id,
       },
-      VERBS,
+      STEP_TYPES,
     ),
   );
   const plan = altered === undefined ? planned : altered(planned);
@@ -181,7 +181,7 @@ async function draftApproved(
   );
   const now = time.clock.nowMs();
   const drafted = await store.draftRun({
-    run: newRun({
+    run: createRun({
       id,
       plan,
       compiled,

@@ -2,7 +2,7 @@
  * A cluster of three for the engine's tests: members with a daemon, a row and perhaps a patch file, that behave as LXD does after a
  * downgrade (lxd-facts §1, §10). Answers step texts and probes; single answers can be lost, refused or made to fail.
  */
-import { patchMark } from '../../src/domain/common/ids.ts';
+import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { StepKind } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
@@ -10,11 +10,11 @@ import { act, isDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
 import { lookText, LOST, requireOrder } from './order-text.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import type { Clock } from '../../src/ports/system.ts';
-import type { Catalogue } from '../../src/engine/deps.ts';
+import type { StepCatalog } from '../../src/engine/deps.ts';
 import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { observationOf, UNREACHABLE } from './observation.ts';
 import { aSnap } from './member-facts.ts';
-import { KEEP_STORE_CLOSED } from '../../src/lxd/shell/store.ts';
+import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store.ts';
 
 const HIGH = 402;
 const HEARTBEAT_MS = 10_000;
@@ -32,7 +32,7 @@ type Mishap =
 
 export interface FakeCluster extends FakeLxd {
   readonly transport: Transport;
-  readonly catalogue: Catalogue;
+  readonly catalogue: StepCatalog;
   readonly prober: { probe: () => Promise<ClusterObservation> };
   /** Every text that was executed, as `kind@member` or `look kind@member`, in order. */
   readonly sent: string[];
@@ -85,8 +85,8 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
     transport: {
       async exec(target, { text }) {
         if (text.startsWith(LOST)) return exited(4, '');
-        if (text.startsWith(KEEP_STORE_CLOSED)) world.keptClosed.push(target.member.name);
-        const { verb, call } = requireOrder(text.replace(KEEP_STORE_CLOSED, ''));
+        if (text.startsWith(KEEP_STORE_BLOCKED)) world.keptClosed.push(target.member.name);
+        const { verb, call } = requireOrder(text.replace(KEEP_STORE_BLOCKED, ''));
         const at = `${call.kind}@${target.member.name}`;
         const isLook = verb === 'look';
         if (world.member(target.member.name).dead) return { kind: 'unreachable', reason: 'no route' };
@@ -120,15 +120,15 @@ function exited(code: number, stdout: string, stderr = ''): ExecOutcome {
 }
 
 /** Exit code 0 is done, 124 was cut off, anything else failed. What it printed is the reason of a wait. */
-const CATALOGUE: Catalogue = {
+const CATALOGUE: StepCatalog = {
   readStep(_step, stdout, exitCode) {
     if (exitCode === 0) return { kind: 'done', note: { code: 'answer', status: 'done', values: {} } };
     const reason = new TextDecoder().decode(stdout);
     if (reason !== '') return { kind: 'failed', note: { code: 'answer', status: 'waiting', values: { reason } } };
     return { kind: exitCode === 124 ? 'unknown' : 'failed', note: { code: 'exit', exit: exitCode } };
   },
-  lookText: ({ call }) => lookText(call),
-  readLook(_step, stdout) {
+  buildCheckScript: ({ call }) => lookText(call),
+  readCheck(_step, stdout) {
     const said = new TextDecoder().decode(stdout);
     const isTold = said === 'done' || said === 'not-done';
     return isTold
@@ -188,5 +188,5 @@ function specOf(member: FakeMember, list: List, healingS: number): MemberSpec {
 
 /** A file that no step wrote belongs to somebody else. */
 function textOf(wrote: FakeMember['wrote']): string {
-  return wrote === null ? '-- theirs' : `${patchMark(wrote.run)}\n-- ours`;
+  return wrote === null ? '-- theirs' : `${buildPatchHeader(wrote.run)}\n-- ours`;
 }

@@ -3,12 +3,12 @@
  * it with all others, as LXD before the upstream fix does (lxd-facts §0, §1, §10).
  */
 import { assertNever } from '../../src/domain/common/assert-never.ts';
-import type { PatchParams, StepCall } from '../../src/domain/plan/step.ts';
+import type { PatchParams, StepParams } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
 import type { DaemonState, MemberSpec } from './observation-spec.ts';
 
 type FakeBuild = '5.21.2' | '5.21.3';
-type Written = Extract<StepCall, { kind: 'write-patch' }> & { readonly at: number };
+type Written = Extract<StepParams, { kind: 'write-patch' }> & { readonly at: number };
 
 export interface FakeMember {
   readonly name: string;
@@ -44,7 +44,7 @@ function countOf({ build }: FakeMember): number {
 }
 
 /** Returns the exit code of the member's text. */
-export function act(world: FakeLxd, member: FakeMember, call: StepCall, now: number): number {
+export function act(world: FakeLxd, member: FakeMember, call: StepParams, now: number): number {
   switch (call.kind) {
     case 'hold-refreshes':
     case 'release-hold':
@@ -114,7 +114,7 @@ export function act(world: FakeLxd, member: FakeMember, call: StepCall, now: num
 }
 
 /** Whether a look finds the effect of the step. */
-export function isDone(world: FakeLxd, member: FakeMember, call: StepCall, now: number): boolean {
+export function isDone(world: FakeLxd, member: FakeMember, call: StepParams, now: number): boolean {
   switch (call.kind) {
     case 'hold-refreshes':
       return member.held;

@@ -2,21 +2,21 @@
  * Golden files for diagnosis and planning. Decisions and wording are kept apart: a decision golden contains codes, members and
  * values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct message once.
  */
-import { phraseText } from '../../src/domain/common/rich-text.ts';
-import { checkMove, type CheckAnswer } from '../../src/domain/diagnosis/check-move.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
+import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-move.ts';
 import { diagnose, type Diagnosis } from '../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { Finding, FindingWay } from '../../src/domain/finding/finding.ts';
-import { commandWords } from '../../src/domain/finding/remediation.ts';
+import type { Finding, FindingRemediation } from '../../src/domain/finding/finding.ts';
+import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import type { Answer } from '../../src/domain/planner/answer.ts';
+import type { PlannerResult } from '../../src/domain/planner/answer.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
-import { evidenceWords } from '../../src/messages/evidence.ts';
-import { causeOf, nextOf, titleOf } from '../../src/messages/findings/index.ts';
-import { checkWords } from '../../src/messages/move-verdicts.ts';
-import { plannedInWords } from '../../src/messages/planned.ts';
-import { planWords } from '../../src/messages/plans/index.ts';
-import { stageTitle } from '../../src/messages/plans/stages.ts';
+import { formatEvidence } from '../../src/messages/evidence.ts';
+import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
+import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
+import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatPlan } from '../../src/messages/plans/index.ts';
+import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { plan } from './planning.ts';
 import { RELEASES } from './releases.ts';
 
@@ -46,7 +46,7 @@ export function scenarioGolden({ observation, asks = [], checks = [] }: Scenario
     diagnosisGolden(diagnosis),
     ...[{}, ...asks].map((ask) => withHeading(`> recover ${json(ask)}`, answerGolden(plan(observation, ask).raw))),
     ...checks.map((to) =>
-      withHeading(`> check --to ${to}`, checkGolden(checkMove(observation, diagnosis, RELEASES, to))),
+      withHeading(`> check --to ${to}`, checkGolden(checkVersionChange(observation, diagnosis, RELEASES, to))),
     ),
   ]);
 }
@@ -102,20 +102,20 @@ function findingGolden(finding: Finding): Golden {
       `  ${formatNext(way)}`,
     ],
     messages: [
-      [`finding ${kind}`, `title: ${titleOf(finding)}`],
-      [`finding ${kind}`, `cause: ${causeOf(finding)}`],
-      [`finding ${kind}`, `next: ${nextOf(finding)}`],
-      ...evidence.map((one): Message => [`evidence ${one.source}`, evidenceWords(one)]),
+      [`finding ${kind}`, `title: ${formatFindingTitle(finding)}`],
+      [`finding ${kind}`, `cause: ${formatFindingCause(finding)}`],
+      [`finding ${kind}`, `next: ${formatRemediationText(finding)}`],
+      ...evidence.map((one): Message => [`evidence ${one.source}`, formatEvidence(one)]),
     ],
   };
 }
 
-function formatNext({ act, command }: FindingWay): string {
-  return `next: ${'kind' in act ? act.kind : json(act)}${command === null ? '' : ` → ${commandWords(command)}`}`;
+function formatNext({ act, command }: FindingRemediation): string {
+  return `next: ${'kind' in act ? act.kind : json(act)}${command === null ? '' : ` → ${formatNextCommand(command)}`}`;
 }
 
-export function answerGolden(answer: Answer): Golden {
-  const worded = plannedInWords(answer);
+export function answerGolden(answer: PlannerResult): Golden {
+  const worded = formatPlannerResult(answer);
   const alternatives: Golden = {
     decisions: answer.alternatives.map(({ strategy, against }) =>
       against === null ? `or ${strategy}` : `not ${strategy}: ${json(against)}`,
@@ -132,7 +132,7 @@ export function answerGolden(answer: Answer): Golden {
     ],
     messages: [
       ...worded.refusal.reasons.map(({ code, text }): Message => [`refusal ${code}`, text]),
-      ['refusal', `next: ${phraseText(worded.refusal.next)}`],
+      ['refusal', `next: ${richTextToString(worded.refusal.next)}`],
     ],
   };
   return joinGoldens([refusal, alternatives]);
@@ -140,7 +140,7 @@ export function answerGolden(answer: Answer): Golden {
 
 function planGolden(made: Plan, { recommended }: { readonly recommended: boolean }): Golden {
   const { strategy, stages, facts: _facts, ...rest } = made;
-  const { outage, instances, irreversible, rollback, warnings, around } = planWords(made);
+  const { outage, instances, irreversible, rollback, warnings, around } = formatPlan(made);
   const texts = { outage, instances, irreversible, rollback, warnings, around };
   return {
     decisions: [
@@ -155,18 +155,18 @@ function planGolden(made: Plan, { recommended }: { readonly recommended: boolean
     ],
     messages: [
       ...Object.entries(texts).flatMap(([key, value]) => [value].flat().map((text): Message => [`plan ${key}`, text])),
-      ...stages.map((stage): Message => ['plan stage', stageTitle(made, stage)]),
+      ...stages.map((stage): Message => ['plan stage', formatStageTitle(made, stage)]),
     ],
   };
 }
 
-function checkGolden({ verdict, count, schema, fixedIn, order, reasons }: CheckAnswer): Golden {
+function checkGolden({ verdict, count, schema, fixedIn, order, reasons }: VersionCheckResult): Golden {
   return {
     decisions: [
       `${verdict} ${json({ count, schema, fixedIn, order })}`,
       ...reasons.map((reason) => `  ${json(reason)}`),
     ],
-    messages: reasons.map((reason) => [`check ${reason.of}`, checkWords(reason)]),
+    messages: reasons.map((reason) => [`check ${reason.of}`, formatCheckReason(reason)]),
   };
 }
 

@@ -8,7 +8,7 @@ import {
   type MemberName,
   type RunId,
 } from '../../src/domain/common/ids.ts';
-import { newIncident, type Incident } from '../../src/domain/incident/incident.ts';
+import { createIncident, type Incident } from '../../src/domain/incident/incident.ts';
 import type { Run, RunState, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
 import { because } from './why.ts';
@@ -83,7 +83,7 @@ function stepRecord(id: string, member: MemberName, startedAt: number, isDone: b
 export function theIncident(): Incident {
   const opened = { at: at(5), by: 'lockstep' };
   return {
-    ...newIncident({
+    ...createIncident({
       id: INCIDENT,
       cluster: CLUSTER,
       title: 'prod fell out of step after a downgrade',

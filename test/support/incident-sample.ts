@@ -2,12 +2,12 @@
  * A long night, made up but as the record would have it: five members, three hours, about four hundred entries, two runs of which
  * the first was aborted. For tests of the exports, the gallery and the benchmark; the same values at every call.
  */
-import { createPicture } from '../../src/adapters/image/resvg.ts';
-import { entryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
+import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
+import { computeEntryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { reportHtml } from '../../src/report/html.ts';
-import { createSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
-import { reportSvg } from '../../src/report/svg/picture.ts';
+import { renderHtmlReport } from '../../src/report/html.ts';
+import { createReportSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
+import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { at, CLUSTER, FIRST, INCIDENT, MEMBERS, SECOND, theIncident, theRun } from './incident-cast.ts';
 import { looks, stepsOf, story, type Told } from './incident-story.ts';
 
@@ -20,7 +20,7 @@ export function sampleSubject(steps = 17): ReportSubject {
     ...looks(),
   ]);
   const last = entries.at(-1);
-  return createSubject({
+  return createReportSubject({
     kind: 'incident',
     name: INCIDENT,
     cluster: CLUSTER,
@@ -45,13 +45,18 @@ interface SampleFiles {
 
 /** Picture and page of the sample, as `timeline --format` would give them. */
 export async function renderSample(subject: ReportSubject = sampleSubject()): Promise<SampleFiles> {
-  const picture = createPicture();
+  const picture = createImageRenderer();
   const png = async (theme: 'light' | 'dark'): Promise<Uint8Array> => {
-    const drawn = await picture.png(reportSvg(subject, theme, 'bare'));
+    const drawn = await picture.png(renderSvgReport(subject, theme, 'bare'));
     if (!drawn.ok) throw new Error(drawn.error);
     return drawn.value;
   };
-  return { html: reportHtml(subject), svg: reportSvg(subject), light: await png('light'), dark: await png('dark') };
+  return {
+    html: renderHtmlReport(subject),
+    svg: renderSvgReport(subject),
+    light: await png('light'),
+    dark: await png('dark'),
+  };
 }
 
 function chained(told: readonly Told[]): readonly TimelineEntry[] {
@@ -75,7 +80,7 @@ function chained(told: readonly Told[]): readonly TimelineEntry[] {
       sequence: index + 1,
       recordedAt,
     };
-    const entry = { ...unhashed, previousHash, hash: entryHash(previousHash, unhashed) };
+    const entry = { ...unhashed, previousHash, hash: computeEntryHash(previousHash, unhashed) };
     previousHash = entry.hash;
     return entry;
   });

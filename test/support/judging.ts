@@ -3,9 +3,9 @@ import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { Diagnosis } from '../../src/domain/diagnosis/types.ts';
 import type { ClusterListEntry, ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { judgeEnd, type Unmet, type VerifyHistory } from '../../src/domain/verification/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { unmetWords } from '../../src/messages/runs/end.ts';
+import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../src/domain/verification/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { formatVerificationFailure } from '../../src/messages/runs/end.ts';
 import { NOW, observationOf } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { downgradedAll, plan, requirePlan } from './planning.ts';
@@ -50,20 +50,20 @@ export interface EndSpec {
   readonly settingsAreBack?: boolean;
 }
 
-function unmetOf({ end = endOf(), diagnosed = {}, settingsAreBack, ...given }: EndSpec): readonly Unmet[] {
+function unmetOf({ end = endOf(), diagnosed = {}, settingsAreBack, ...given }: EndSpec): readonly UnmetCondition[] {
   const question = {
-    verbs: VERBS,
+    stepTypes: STEP_TYPES,
     plan: given.plan ?? requirePlan(plan(downgradedAll())),
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
     history: given.history ?? goodHistory(),
   };
-  return judgeEnd(settingsAreBack === undefined ? question : { ...question, settingsAreBack }).unmet;
+  return verifyFinalState(settingsAreBack === undefined ? question : { ...question, settingsAreBack }).unmet;
 }
 
 /** One line per thing that is missing: code, member, whether waiting is of no use, and the sentence. */
 export function missing(spec: EndSpec): readonly string[] {
   return unmetOf(spec).map(
-    (one) => `${one.code} ${one.member ?? 'all'}${one.lasting ? ' for good' : ''}: ${unmetWords(one)}`,
+    (one) => `${one.code} ${one.member ?? 'all'}${one.lasting ? ' for good' : ''}: ${formatVerificationFailure(one)}`,
   );
 }

@@ -1,5 +1,5 @@
 /** Markers in memory: who holds which member, for engines that share a cluster. Counts what was asked. */
-import type { Markers } from '../../src/engine/lease/client.ts';
+import type { LeaseClient } from '../../src/engine/lease/client.ts';
 import type { Clock } from '../../src/ports/system.ts';
 import { LOST } from './order-text.ts';
 
@@ -9,7 +9,7 @@ export interface FakeMarkers {
   /** Members that do not answer. */
   readonly silent: Set<string>;
   readonly asked: string[];
-  of(installation: string): Markers;
+  of(installation: string): LeaseClient;
 }
 
 const LIFE_MS = 1_800_000;
@@ -19,7 +19,7 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
   return {
     ...world,
     of: (installation) => ({
-      guard(member, run, { isCleanup }) {
+      buildGuardPrefix(member, run, { isCleanup }) {
         const marker = world.held.get(member);
         return marker?.owner === `${installation} ${run}` && (isCleanup || marker.until > clock.nowMs()) ? '' : LOST;
       },
@@ -40,12 +40,12 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
         if (reasons.length > 0) return { kind: 'lost', reasons };
         return { kind: 'held', until, takenOver: [], silent: members.filter((name) => world.silent.has(name)) };
       },
-      async traces({ members }) {
+      async readArtifacts({ members }) {
         return members
           .filter(({ name }) => world.held.has(name))
           .map(({ name }) => ({ member: name, since: null, planned: null, healingS: null, found: [] }));
       },
-      async take({ members, run, needMs, isOver, outranks = [] }) {
+      async acquire({ members, run, needMs, findEndedRun, outranks = [] }) {
         const owner = `${installation} ${run}`;
         world.asked.push(`take ${owner}`);
         const now = clock.nowMs();
@@ -68,7 +68,7 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
           const over = new Set<string>();
           for (const one of new Set(owners)) {
             const [by, id] = one.split(' ');
-            if (by === installation && id !== undefined && (await isOver(id)) !== null) over.add(one);
+            if (by === installation && id !== undefined && (await findEndedRun(id)) !== null) over.add(one);
           }
           return over;
         }
@@ -84,11 +84,11 @@ export function createFakeMarkers(clock: Clock): FakeMarkers {
         const silent = members.filter((name) => world.silent.has(name));
         return { kind: 'held', until, takenOver, silent };
       },
-      async prune(_cluster, _members, runs) {
+      async pruneBackups(_cluster, _members, runs) {
         world.asked.push(`prune ${runs.join(' ')}`);
         return [];
       },
-      async drop(_cluster, members, run) {
+      async release(_cluster, members, run) {
         world.asked.push(`drop ${installation} ${run}`);
         for (const name of members)
           if (world.held.get(name)?.owner === `${installation} ${run}`) world.held.delete(name);

@@ -1,10 +1,10 @@
 /** The facts of one member that follow from its build and the state of its daemon; used by `observationOf`. */
-import { saidIn } from '../../src/lxd/parse/raw-output.ts';
+import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
 import type {
   LogFact,
   MemberFacts,
   NodesTable,
-  ReadyAnswer,
+  ReadinessStatus,
   SnapFacts,
   UnitFacts,
 } from '../../src/domain/observation/observation.ts';
@@ -113,7 +113,7 @@ const UNITS: Readonly<Record<DaemonState, Partial<UnitFacts>>> = {
   },
 };
 
-function readyOf(daemon: DaemonState): ReadyAnswer {
+function readyOf(daemon: DaemonState): ReadinessStatus {
   if (daemon === 'serving') return 'ready';
   if (daemon === 'waiting') return 'not-ready';
   return daemon === 'crash-looping' ? 'no-answer' : 'not-asked';
@@ -140,7 +140,7 @@ const BEHIND =
 
 function logOf(daemon: DaemonState, build: Build, now: number): readonly LogFact[] {
   const line = (pattern: string, severity: string, text: string): LogFact => {
-    return { pattern, severity, at: now - 3_000, text, said: saidIn(text), captures: [], source: 'lxd.log' };
+    return { pattern, severity, at: now - 3_000, text, said: extractLogMessage(text), captures: [], source: 'lxd.log' };
   };
   if (daemon === 'crash-looping' || daemon === 'failed') {
     return [line('behind_fatal', 'fatal', BEHIND), line('daemon_start_failed', 'fatal', BEHIND)];

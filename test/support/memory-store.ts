@@ -1,7 +1,7 @@
 /** The store that people have, with its database in memory: for suites that need many of them quickly. */
-import { migrate, wrap } from '../../src/adapters/sqlite/connection.ts';
+import { migrate, wrapDatabase } from '../../src/adapters/sqlite/connection.ts';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import { storeOver } from '../../src/adapters/sqlite/store-over.ts';
+import { createStoreMethods } from '../../src/adapters/sqlite/store-over.ts';
 import type { Store } from '../../src/ports/store.ts';
 
 /** Made once, since the migrations cost more than most tests. */
@@ -12,8 +12,8 @@ export function createMemoryStore(content?: Buffer): Store & { serialize(): Buff
   empty ??= makeEmpty();
   const raw = openDatabase(content ?? empty);
   raw.pragma('foreign_keys = ON');
-  const connection = wrap(raw, ':memory:');
-  const store = storeOver(connection, { write: () => undefined, close: () => undefined });
+  const connection = wrapDatabase(raw, ':memory:');
+  const store = createStoreMethods(connection, { write: () => undefined, close: () => undefined });
   return { ...store, serialize: () => raw.serialize(), close: async () => connection.close() };
 }
 

@@ -1,12 +1,12 @@
 /** A registry that has seen one of everything, and what it says then. */
-import { createRegistry, type Figures } from '../../src/adapters/metrics/registry.ts';
+import { createRegistry, type ScrapeData } from '../../src/adapters/metrics/registry.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
-import type { LookFigures } from '../../src/ports/metrics.ts';
+import type { ProbeMetrics } from '../../src/ports/metrics.ts';
 
 /** ms UTC. */
 export const LOOKED_AT = 1_700_000_000_000;
 
-export function aLook(changes: Partial<LookFigures> = {}): LookFigures {
+export function aLook(changes: Partial<ProbeMetrics> = {}): ProbeMetrics {
   return {
     cluster: requireClusterName('prod'),
     startedAt: LOOKED_AT - 1500,
@@ -22,7 +22,7 @@ export function aLook(changes: Partial<LookFigures> = {}): LookFigures {
   };
 }
 
-export const FIGURES: Figures = {
+export const FIGURES: ScrapeData = {
   clusters: [{ name: 'prod', members: ['m1', 'm2'], watchEveryMs: 60_000 }],
   runs: [
     { strategy: 'patch-in-place', state: 'succeeded', count: 3 },
@@ -35,8 +35,8 @@ export const FIGURES: Figures = {
 
 export async function fullReading(): Promise<string> {
   const registry = createRegistry('1.2.3');
-  registry.looked(aLook());
-  registry.stepped({ kind: 'back-up', state: 'done', tookMs: 2000 });
+  registry.recordProbe(aLook());
+  registry.recordStep({ kind: 'back-up', state: 'done', tookMs: 2000 });
   return registry.read(FIGURES);
 }
 

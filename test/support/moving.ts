@@ -1,6 +1,6 @@
 /** Members that are to be brought to one build: the clusters, and the two strategies that do it. */
 import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/observation/observation.ts';
-import type { Planned } from '../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { observationOf, three } from './observation.ts';
@@ -40,10 +40,10 @@ export function withDatabaseSchema(observation: ClusterObservation, databaseSche
   return { ...observation, members };
 }
 
-export function align(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => Planned {
+export function align(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
   return () => plan(make(), { strategy: 'align-revision', ...options });
 }
 
-export function lower(make: () => ClusterObservation, to: string | null): () => Planned {
+export function lower(make: () => ClusterObservation, to: string | null): () => PlanResult {
   return () => plan(make(), { strategy: 'planned-downgrade', to });
 }

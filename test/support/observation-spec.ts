@@ -1,5 +1,5 @@
 /** What a test says of a cluster; `observationOf` makes the observation of it. */
-import type { BinaryFacts, MemberFacts, NodeRow, Reach } from '../../src/domain/observation/observation.ts';
+import type { BinaryFacts, MemberFacts, NodeRow, Reachability } from '../../src/domain/observation/observation.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 
 export type DaemonState = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'failed';
@@ -15,7 +15,7 @@ export interface MemberSpec {
   /** `serving` unless said. */
   readonly daemon?: DaemonState;
   /** Not reached: no facts. */
-  readonly reach?: Reach;
+  readonly reach?: Reachability;
   readonly facts?: Partial<MemberFacts>;
 }
 

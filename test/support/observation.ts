@@ -3,7 +3,7 @@
  * gives each member a build, a state of its daemon and a row; facts that follow from those (ready answer, log, table) are derived
  * here as LXD behaves (lxd-facts §3), and `facts` overrides any of them.
  */
-import { saidIn } from '../../src/lxd/parse/raw-output.ts';
+import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
 import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type {
   ClusterObservation,
@@ -11,7 +11,7 @@ import type {
   MemberObservation,
   NodeRow,
   NodesTable,
-  Reach,
+  Reachability,
 } from '../../src/domain/observation/observation.ts';
 import { BUILDS } from './builds.ts';
 import { factsOf } from './member-facts.ts';
@@ -43,10 +43,10 @@ export function observationOf(spec: ObservationSpec): ClusterObservation {
 
 /** A recognised log line `ago` ms before the observation. */
 export function logLine(pattern: string, severity: string, text: string, ago = 3_000): LogFact {
-  return { pattern, severity, at: NOW - ago, text, said: saidIn(text), captures: [], source: 'lxd.log' };
+  return { pattern, severity, at: NOW - ago, text, said: extractLogMessage(text), captures: [], source: 'lxd.log' };
 }
 
-export const UNREACHABLE: Reach = { kind: 'unreachable', text: 'connect EHOSTUNREACH' };
+export const UNREACHABLE: Reachability = { kind: 'unreachable', text: 'connect EHOSTUNREACH' };
 
 function memberOf(
   spec: ObservationSpec,
@@ -54,7 +54,7 @@ function memberOf(
   index: number,
   table: NodesTable | null,
 ): MemberObservation {
-  const reach: Reach = member.reach ?? { kind: 'answered' };
+  const reach: Reachability = member.reach ?? { kind: 'answered' };
   return {
     member: requireMemberName(member.name),
     host: `192.0.2.${index + 1}`,

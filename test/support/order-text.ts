@@ -1,12 +1,12 @@
 /** The texts of the fake cluster's catalogue: a verb, and the whole call, so that the members do what this very step says. */
-import type { StepCall } from '../../src/domain/plan/step.ts';
+import type { StepParams } from '../../src/domain/plan/step.ts';
 
 /** What stands for the compiled text of a step. */
-export function orderText(call: StepCall): string {
+export function orderText(call: StepParams): string {
   return `do ${JSON.stringify(call)}`;
 }
 
-export function lookText(call: StepCall): string {
+export function lookText(call: StepParams): string {
   return `look ${JSON.stringify(call)}`;
 }
 
@@ -15,12 +15,12 @@ export const LOST = 'not yours\n';
 
 export interface Order {
   readonly verb: 'do' | 'look';
-  readonly call: StepCall;
+  readonly call: StepParams;
 }
 
 export function requireOrder(text: string): Order {
   const [, verb, json] = /^(do|look) (\{.*\})$/s.exec(text) ?? [];
   if (json === undefined) throw new Error(`not a text of this catalogue: ${text}`);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by the two functions above alone
-  return { verb: verb === 'do' ? 'do' : 'look', call: JSON.parse(json) as StepCall };
+  return { verb: verb === 'do' ? 'do' : 'look', call: JSON.parse(json) as StepParams };
 }

@@ -2,19 +2,19 @@
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { Plan, Planned } from '../../src/domain/plan/plan.ts';
+import type { Plan, PlanResult } from '../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
-import type { Answer } from '../../src/domain/planner/answer.ts';
+import type { PlannerResult } from '../../src/domain/planner/answer.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
-import { VERBS } from '../../src/lxd/steps/index.ts';
-import { plannedInWords } from '../../src/messages/planned.ts';
-import { followUpWords, planWords, type PlanWords } from '../../src/messages/plans/index.ts';
-import { stageTitle } from '../../src/messages/plans/stages.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatExcludedFollowUp, formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
+import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from './cluster.ts';
 import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
-import { phraseText } from '../../src/domain/common/rich-text.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 export const RUN = requireRunId('rtest01');
 
@@ -33,27 +33,27 @@ export function inputOf(observation: ClusterObservation, options: Partial<PlanIn
 }
 
 /** A plan with every text that a person reads of it. */
-export type ToldPlan = Omit<Plan, keyof PlanWords> & PlanWords;
-export type Told = { readonly raw: Answer } & (
-  | Extract<Planned, { kind: 'refusal' }>
-  | (Omit<Extract<Planned, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan })
+export type ToldPlan = Omit<Plan, keyof PlanText> & PlanText;
+export type Told = { readonly raw: PlannerResult } & (
+  | Extract<PlanResult, { kind: 'refusal' }>
+  | (Omit<Extract<PlanResult, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan })
 );
 
 export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Told {
-  const raw = planRecovery(inputOf(observation, options), VERBS);
-  const planned = { ...plannedInWords(raw), raw };
+  const raw = planRecovery(inputOf(observation, options), STEP_TYPES);
+  const planned = { ...formatPlannerResult(raw), raw };
   return planned.kind === 'plan'
     ? { ...planned, plan: told(planned.plan) }
-    : { ...planned, refusal: { ...planned.refusal, next: phraseText(planned.refusal.next) } };
+    : { ...planned, refusal: { ...planned.refusal, next: richTextToString(planned.refusal.next) } };
 }
 
 function told(made: Plan): ToldPlan {
   const { givenUp } = made;
   return {
     ...made,
-    ...planWords(made),
-    ...(givenUp === undefined ? {} : { givenUp: { ...givenUp, followUp: followUpWords(givenUp) } }),
-    stages: made.stages.map((stage) => ({ ...stage, title: stageTitle(made, stage) })),
+    ...formatPlan(made),
+    ...(givenUp === undefined ? {} : { givenUp: { ...givenUp, followUp: formatExcludedFollowUp(givenUp) } }),
+    stages: made.stages.map((stage) => ({ ...stage, title: formatStageTitle(made, stage) })),
   };
 }
 
@@ -62,7 +62,7 @@ export function requirePlan<Made>(planned: { kind: 'plan'; plan: Made } | { kind
   return planned.plan;
 }
 
-export function codesOf(planned: Planned): readonly RefusalCode[] {
+export function codesOf(planned: PlanResult): readonly RefusalCode[] {
   return planned.kind === 'refusal' ? planned.refusal.reasons.map(({ code }) => code) : [];
 }
 

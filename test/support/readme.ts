@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
-import { documentCommands } from '../../src/app/parser/docs.ts';
+import { buildCommandDocs } from '../../src/app/parser/docs.ts';
 import { usageText } from '../../src/cli/usage.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
@@ -15,7 +15,7 @@ import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
-import { withoutWords } from '../../src/messages/answers/doctor.ts';
+import { findMissingCommandEffect } from '../../src/messages/answers/doctor.ts';
 import { schemaRows } from './schema-rows.ts';
 
 const DATA = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));
@@ -43,7 +43,7 @@ const FOR: Readonly<Record<string, string>> = {
 
 /** Each command as its own `help COMMAND` shows it. */
 function commandsInFull(): string {
-  const parts = documentCommands(COMMANDS).map(({ name, usage, summary, who, params, examples }) => {
+  const parts = buildCommandDocs(COMMANDS).map(({ name, usage, summary, who, params, examples }) => {
     const rows = params.map(({ shown, help }) => [`\`${shown}\``, help]);
     return [
       `### ${name}`,
@@ -59,7 +59,7 @@ function commandsInFull(): string {
 /** The interfaces of `src/domain/json-output.ts` as they stand there, without the words that only a compiler needs. */
 function dataInterfaces(): string {
   const source = readFileSync(DATA, 'utf8');
-  const from = source.indexOf('export type DaemonWord');
+  const from = source.indexOf('export type DaemonStateData');
   return source
     .slice(from)
     .replaceAll(/^export /gm, '')
@@ -88,14 +88,18 @@ function memberRows() {
   const packages = [...new Set(MEMBER_COMMANDS.map((one) => one.package))];
   return packages.map((name) => {
     const own = MEMBER_COMMANDS.filter((one) => one.package === name);
-    return [`\`${name}\``, codes(own.map((one) => one.name)), withoutWords(own[0]?.name ?? '') ?? 'nothing works'];
+    return [
+      `\`${name}\``,
+      codes(own.map((one) => one.name)),
+      findMissingCommandEffect(own[0]?.name ?? '') ?? 'nothing works',
+    ];
   });
 }
 
 export const GENERATED_PARTS: Readonly<Record<string, string>> = {
   commands: table(
     ['command', 'who', 'what it does'],
-    documentCommands(COMMANDS).map(({ name, who, summary }) => [`[\`${name}\`](#${name})`, who, summary]),
+    buildCommandDocs(COMMANDS).map(({ name, who, summary }) => [`[\`${name}\`](#${name})`, who, summary]),
   ),
   details: commandsInFull(),
   cli: fenced('text', usageText()),

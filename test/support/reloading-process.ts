@@ -3,8 +3,8 @@
  * data directory, `clusters.yaml`, and `old` for one that knows no reloading.
  */
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { createReloading } from '../../src/cli/reloading.ts';
-import { onSignals } from '../../src/cli/signals.ts';
+import { createReloadQueue } from '../../src/cli/reloading.ts';
+import { createShutdownSignal } from '../../src/cli/signals.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import { createMemoryLog } from './ssh/system.ts';
 
@@ -18,16 +18,16 @@ if (!opened.ok || !loaded.ok) throw new Error(JSON.stringify([opened, loaded]));
 const store = opened.value;
 const config = loaded.value;
 const log = createMemoryLog();
-const reloading = createReloading({
+const reloading = createReloadQueue({
   config,
   clusters: [...config.clusters],
   dataDir,
   read,
   log,
-  say,
+  print: say,
   onReload: () => undefined,
 });
-const stop = onSignals({ interrupts: true, onHangup: () => reloading.request() });
+const stop = createShutdownSignal({ interrupts: true, onHangup: () => reloading.request() });
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the service that is used
 if (age !== 'old')
   reloading.begin({

@@ -1,11 +1,14 @@
-/** What was seen lately, up to a number: a convenience that a restart may forget, never a record. */
-export interface Bounded<V> {
+/**
+ * In-memory map with a maximum size that evicts the least recently written key. Use it only as a cache: a restart loses
+ * its contents.
+ */
+export interface BoundedMap<V> {
   get(key: string): V | undefined;
   has(key: string): boolean;
   set(key: string, value: V): void;
 }
 
-export function createBounded<V>(most: number): Bounded<V> {
+export function createBoundedMap<V>(maxSize: number): BoundedMap<V> {
   const map = new Map<string, V>();
   return {
     get: (key) => map.get(key),
@@ -14,7 +17,7 @@ export function createBounded<V>(most: number): Bounded<V> {
       map.delete(key);
       map.set(key, value);
       const oldest = map.keys().next().value;
-      if (map.size > most && oldest !== undefined) map.delete(oldest);
+      if (map.size > maxSize && oldest !== undefined) map.delete(oldest);
     },
   };
 }

@@ -1,60 +1,68 @@
 /**
- * The budget of one message, whatever a platform counts: the largest part is made shorter until all of them fit, what is fenced before
- * words; then parts are dropped from the end. The last one (what to type next) never is. Pure.
+ * Fits the parts of a chat message into a platform's size limit. The largest part is shortened repeatedly, code blocks
+ * before text. If that is not enough, parts are dropped from the end, except for the last part, which holds the next
+ * command to run.
  */
 
-/** A part on its way to a size. */
-export interface Work<P> {
+/** A message part, with a record of what has been removed from it to make it fit. */
+export interface FitItem<P> {
   part: P;
-  /** Lines that fell off it. */
-  lost: number;
-  /** Words were cut. */
-  cutText: boolean;
+  /** Number of lines removed from the part. */
+  droppedLines: number;
+  /** Whether any text of the part was truncated. */
+  isTruncated: boolean;
 }
 
-export interface Scale<P> {
+export interface PartSizer<P> {
   sizeOf(part: P): number;
-  /** What stands between two parts. */
+  /** Size of the separator between two parts. */
   readonly gap: number;
   isShrinkable(part: P, isLast: boolean): boolean;
-  /** To that size, or as near as it can be. */
-  shrink(work: Work<P>, size: number): void;
+  /** Shortens the part in place to `size`, or as close to `size` as possible. */
+  shrink(item: FitItem<P>, size: number): void;
 }
 
-export interface Limits {
+export interface FitLimits {
   readonly size: number;
   readonly parts: number;
 }
 
-/** Returns how many parts were dropped. */
-export function fit<P extends { readonly kind: string }>(works: Work<P>[], limits: Limits, scale: Scale<P>): number {
+/** Shrinks and removes entries of `items` in place until they fit the limits. Returns the number of parts dropped. */
+export function fitParts<P extends { readonly kind: string }>(
+  items: FitItem<P>[],
+  limits: FitLimits,
+  sizer: PartSizer<P>,
+): number {
   const excess = (): number => {
     let size = -limits.size;
-    for (const { part } of works) size += scale.sizeOf(part) + scale.gap;
+    for (const { part } of items) size += sizer.sizeOf(part) + sizer.gap;
     return size;
   };
-  for (let over = excess(); over > 0; over = excess()) {
-    const largest = largestOf(works, scale);
+  for (let overflow = excess(); overflow > 0; overflow = excess()) {
+    const largest = findLargestShrinkable(items, sizer);
     if (largest === null) break;
-    const before = scale.sizeOf(largest.part);
-    scale.shrink(largest, before - over);
-    // A cut of whole lines may not come out smaller.
-    if (scale.sizeOf(largest.part) >= before) break;
+    const sizeBefore = sizer.sizeOf(largest.part);
+    sizer.shrink(largest, sizeBefore - overflow);
+    // Removing whole lines does not always reduce the size, so stop when there is no progress.
+    if (sizer.sizeOf(largest.part) >= sizeBefore) break;
   }
   let dropped = 0;
-  while (works.length > 1 && (excess() > 0 || works.length > limits.parts)) {
-    works.splice(-2, 1);
+  while (items.length > 1 && (excess() > 0 || items.length > limits.parts)) {
+    items.splice(-2, 1);
     dropped += 1;
   }
   return dropped;
 }
 
-function largestOf<P extends { readonly kind: string }>(works: readonly Work<P>[], scale: Scale<P>): Work<P> | null {
-  const able = works.filter(({ part }, at) => scale.isShrinkable(part, at === works.length - 1));
-  const fenced = able.filter(({ part }) => part.kind === 'fenced');
-  const [first, ...others] = fenced.length > 0 ? fenced : able;
+function findLargestShrinkable<P extends { readonly kind: string }>(
+  items: readonly FitItem<P>[],
+  sizer: PartSizer<P>,
+): FitItem<P> | null {
+  const shrinkable = items.filter(({ part }, at) => sizer.isShrinkable(part, at === items.length - 1));
+  const fenced = shrinkable.filter(({ part }) => part.kind === 'fenced');
+  const [first, ...others] = fenced.length > 0 ? fenced : shrinkable;
   if (first === undefined) return null;
   let largest = first;
-  for (const work of others) if (scale.sizeOf(work.part) > scale.sizeOf(largest.part)) largest = work;
+  for (const item of others) if (sizer.sizeOf(item.part) > sizer.sizeOf(largest.part)) largest = item;
   return largest;
 }

@@ -1,5 +1,8 @@
-/** At most `length` UTF-16 units, cut between characters, with a sign that it was cut. For text that is not escaped yet. */
-export function cut(text: string, length: number): string {
+/**
+ * Truncates unescaped text to at most `length` UTF-16 code units, including a trailing ellipsis. Never splits a
+ * surrogate pair.
+ */
+export function truncate(text: string, length: number): string {
   if (text.length <= length) return text;
   return `${text.slice(0, Math.max(0, length - 1)).replace(/[\ud800-\udbff]$/, '')}…`.slice(0, length);
 }

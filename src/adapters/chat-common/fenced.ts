@@ -1,44 +1,51 @@
-/** Lines that belong together: remote output in a fence, or a table that became a list. Both platforms write a fence the same way. */
-export interface Fenced {
+/**
+ * A multi-line message part: command output in a code fence, or a table rendered as a list. Slack and Discord use the
+ * same fence syntax.
+ */
+export interface FencedPart {
   readonly kind: 'fenced';
   readonly title: string;
-  /** Escaped for where they stand. */
+  /** Already escaped for their context (inside or outside a code fence). */
   readonly lines: readonly string[];
-  /** What it is, for when lines fall off. */
+  /** Name of the part in the notice about omitted lines, such as "the table". */
   readonly name: string;
-  /** Not in a fence. */
-  readonly bare: boolean;
+  /** Whether the lines are rendered without a code fence. */
+  readonly isUnfenced: boolean;
 }
 
-export function fence(lines: readonly string[]): string {
+export function wrapInFence(lines: readonly string[]): string {
   return `\`\`\`\n${lines.join('\n')}\n\`\`\``;
 }
 
-/** What `fence` adds to its content. */
-export const FENCE_COST = fence([]).length;
+/** Number of characters that `wrapInFence` adds to its content. */
+export const FENCE_OVERHEAD = wrapInFence([]).length;
 
-export function fencedText({ title, lines, bare }: Fenced): string {
-  const body = bare ? lines.join('\n') : fence(lines);
+export function formatFencedPart({ title, lines, isUnfenced }: FencedPart): string {
+  const body = isUnfenced ? lines.join('\n') : wrapInFence(lines);
   return title === '' ? body : `${title}\n${body}`;
 }
 
-export interface Kept {
+export interface KeptLines {
   readonly lines: readonly string[];
-  /** One of them is shorter than it was. */
-  readonly isCut: boolean;
+  /** Whether at least one of the kept lines was truncated. */
+  readonly isTruncated: boolean;
 }
 
-/** As many of the first lines as have room, each through `shorten`. */
-export function keepLines(lines: readonly string[], room: number, shorten: (line: string) => string): Kept {
+/** Passes each line through `shorten` and keeps as many leading lines as fit in `maxLength` characters. */
+export function keepLeadingLines(
+  lines: readonly string[],
+  maxLength: number,
+  shorten: (line: string) => string,
+): KeptLines {
   const kept: string[] = [];
-  let isCut = false;
+  let isTruncated = false;
   let used = 0;
   for (const line of lines) {
-    const shown = shorten(line);
-    if (used + shown.length + 1 > room) break;
-    if (shown !== line) isCut = true;
-    kept.push(shown);
-    used += shown.length + 1;
+    const shortened = shorten(line);
+    if (used + shortened.length + 1 > maxLength) break;
+    if (shortened !== line) isTruncated = true;
+    kept.push(shortened);
+    used += shortened.length + 1;
   }
-  return { lines: kept, isCut };
+  return { lines: kept, isTruncated };
 }

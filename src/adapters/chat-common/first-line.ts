@@ -1,12 +1,18 @@
 /**
- * The line that a phone shows of a message, before anybody opens it: the tone as a sign, since neither notification has colours, then
- * what is so. A line that begins with such a sign keeps its own.
+ * Prefixes the first line of a message with a colored icon for its tone, because push notifications in Slack and
+ * Discord show no other color. A line that already starts with a tone icon is left unchanged.
  */
 import type { Message, Tone } from '../../chat/message.ts';
 
-const SIGN: Readonly<Record<Tone, string>> = { good: '🟢', info: '🔵', warning: '🟠', danger: '🔴', neutral: '⚪' };
+const TONE_ICONS: Readonly<Record<Tone, string>> = {
+  good: '🟢',
+  info: '🔵',
+  warning: '🟠',
+  danger: '🔴',
+  neutral: '⚪',
+};
 
-/** `words` are the summary's or the heading's, in the platform's escaping. */
-export function signed(tone: Message['tone'], words: string): string {
-  return Object.values(SIGN).some((sign) => words.startsWith(sign)) ? words : `${SIGN[tone]} ${words}`;
+/** Prepends the tone icon to `line`, which is a summary or heading that is already escaped for the platform. */
+export function withToneIcon(tone: Message['tone'], line: string): string {
+  return Object.values(TONE_ICONS).some((icon) => line.startsWith(icon)) ? line : `${TONE_ICONS[tone]} ${line}`;
 }

@@ -1,29 +1,38 @@
-/** A command's form, whatever a platform's looks like: when it is asked for, what is chosen from, and the fields that come back. Pure. */
+/**
+ * Platform-independent helpers for command forms: whether a command has a form, which options a select menu lists, and
+ * how submitted fields become command arguments.
+ */
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
 
-/** Above this the parser would refuse the line. */
-export const LONGEST_TEXT = 1500;
+/** Maximum length of a text input. The command parser would reject a longer command line. */
+export const MAX_TEXT_INPUT_LENGTH = 1500;
 
 export function hasForm({ form }: CommandShape): boolean {
   return form !== undefined && form.length > 0;
 }
 
-/** What a list offers; empty for what is typed. `choices` are the app's, `longest` what the platform takes as a value. */
-export function offered(param: Param, choices: readonly Choice[], longest: number): readonly Choice[] {
+/**
+ * Lists the select menu options for a parameter, or nothing if the parameter is free text. `choices` are the app's
+ * suggestions; `maxValueLength` is the platform's limit for an option value.
+ */
+export function listSelectOptions(param: Param, choices: readonly Choice[], maxValueLength: number): readonly Choice[] {
   if (param.type.kind === 'flag') return [{ label: 'yes', value: 'yes' }];
   const all = param.type.kind === 'enum' ? param.type.values.map((value) => ({ label: value, value })) : choices;
-  const fitting = all.filter(({ value }) => value !== '' && value.length <= longest);
-  return fitting.filter(({ value }, at) => fitting.findIndex((other) => other.value === value) === at);
+  const usable = all.filter(({ value }) => value !== '' && value.length <= maxValueLength);
+  return usable.filter(({ value }, at) => usable.findIndex((other) => other.value === value) === at);
 }
 
-/** What was written and chosen, by the parameter's name. A flag counts when it was chosen; what was left empty does not. */
-export function givenIn(command: CommandShape, fields: Iterable<readonly [string, string]>): Given {
-  const given: Record<string, string | boolean> = {};
+/**
+ * Converts submitted form fields to command arguments, keyed by parameter name. A selected flag becomes `true`; empty
+ * fields are skipped.
+ */
+export function toCommandArgs(command: CommandShape, fields: Iterable<readonly [string, string]>): Given {
+  const args: Record<string, string | boolean> = {};
   for (const [name, value] of fields) {
     const param = command.params[name];
-    if (param !== undefined && value !== '') given[name] = param.type.kind === 'flag' ? true : value;
+    if (param !== undefined && value !== '') args[name] = param.type.kind === 'flag' ? true : value;
   }
-  return given;
+  return args;
 }

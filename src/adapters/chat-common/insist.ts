@@ -1,14 +1,17 @@
-/** Sends what is given; where it is refused and less of it might not be, that. Rejects with the last refusal. */
-export async function insist<Given, Sent>(
-  given: Given,
-  send: (given: Given) => Promise<Sent>,
-  lessOf: (given: Given, refusal: unknown) => Given | null,
-): Promise<Sent> {
+/**
+ * Sends the payload. If it is rejected, retries with the smaller payload that `reduce` returns. Rejects with the last
+ * error once `reduce` returns null.
+ */
+export async function sendWithFallback<TPayload, TResult>(
+  payload: TPayload,
+  send: (payload: TPayload) => Promise<TResult>,
+  reduce: (payload: TPayload, error: unknown) => TPayload | null,
+): Promise<TResult> {
   try {
-    return await send(given);
-  } catch (refusal) {
-    const less = lessOf(given, refusal);
-    if (less === null) throw refusal;
-    return insist(less, send, lessOf);
+    return await send(payload);
+  } catch (error) {
+    const reduced = reduce(payload, error);
+    if (reduced === null) throw error;
+    return sendWithFallback(reduced, send, reduce);
   }
 }

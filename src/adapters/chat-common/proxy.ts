@@ -1,7 +1,7 @@
 /**
- * The way out of a host without direct internet: every connection by TLS that this process makes goes through the HTTP proxy that its
- * environment names. The libraries of the platforms open theirs in four ways, of which one (the socket of Discord's gateway) can be told
- * of no proxy; all of them ask `tls.connect` at last, so that it is done there, once. SSH does not come by here.
+ * Routes every TLS connection of this process through the configured HTTP proxy, for hosts without direct internet
+ * access. The Slack and Discord libraries open connections in four different ways, and the Discord gateway socket has
+ * no proxy option. All four end up in `tls.connect`, so that function is patched. SSH connections are not affected.
  */
 import { request as ask, type ClientRequest } from 'node:http';
 import { request as askSecurely } from 'node:https';
@@ -9,40 +9,40 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import tls from 'node:tls';
 
-export interface Proxy {
-  /** `http://` or `https://`, host and port. */
+export interface ProxySettings {
+  /** Scheme (`http://` or `https://`), host and port of the proxy. */
   readonly url: string;
-  /** `name:password`, or null. */
+  /** Proxy credentials as `name:password`, or null. */
   readonly login: string | null;
-  /** Hosts that are reached directly, as in NO_PROXY. */
+  /** Hosts that bypass the proxy, in NO_PROXY syntax. */
   readonly except: readonly string[];
 }
 
-type Connect = (options: tls.ConnectionOptions, heard?: () => void) => tls.TLSSocket;
+type TlsConnect = (options: tls.ConnectionOptions, onSecureConnect?: () => void) => tls.TLSSocket;
 
-/** From now on. The returned function ends it. */
-export function goThrough(proxy: Proxy): () => void {
+/** Patches `tls.connect` to tunnel through the proxy. Returns a function that restores the original. */
+export function installProxy(proxy: ProxySettings): () => void {
   const { except } = proxy;
-  const own = new URL(proxy.url);
-  const before = tls.connect;
-  const direct: Connect = before;
-  const connect = (...given: Parameters<Connect>): tls.TLSSocket => {
-    const [options, heard] = given;
-    const target = destinationOf(options);
-    if (target === null || isSame(own, target) || isExcepted(except, target)) return direct(...given);
-    const tunnel = tunnelTo(proxy, target);
-    const socket = direct({ ...options, socket: tunnel }, heard);
-    // Node leaves the time limit to whoever brings the socket.
+  const proxyUrl = new URL(proxy.url);
+  const originalConnect = tls.connect;
+  const direct: TlsConnect = originalConnect;
+  const connect = (...args: Parameters<TlsConnect>): tls.TLSSocket => {
+    const [options, onSecureConnect] = args;
+    const target = parseDestination(options);
+    if (target === null || isProxyItself(proxyUrl, target) || matchesNoProxy(except, target)) return direct(...args);
+    const tunnel = openTunnel(proxy, target);
+    const socket = direct({ ...options, socket: tunnel }, onSecureConnect);
+    // Node does not apply the `timeout` option when the caller supplies its own socket.
     if (options.timeout !== undefined) socket.setTimeout(options.timeout);
     tunnel.once('error', (error) => socket.destroy(error));
     return socket;
   };
   Object.assign(tls, { connect });
-  return () => void Object.assign(tls, { connect: before });
+  return () => void Object.assign(tls, { connect: originalConnect });
 }
 
-/** A proxy that is spoken to by TLS is no target of its own. */
-function isSame(proxy: URL, { host, port }: Destination): boolean {
+/** Whether the destination is the proxy itself. The connection to an HTTPS proxy must not be tunneled. */
+function isProxyItself(proxy: URL, { host, port }: Destination): boolean {
   return proxy.hostname === host && (proxy.port === '' || Number(proxy.port) === port);
 }
 
@@ -51,41 +51,47 @@ interface Destination {
   readonly port: number;
 }
 
-/** Null for what brings its own connection, or names its host in another form than the libraries do. */
-function destinationOf(options: unknown): Destination | null {
+/**
+ * Extracts the host and port from `tls.connect` options. Returns null if the caller supplies its own socket or does not
+ * use the `host` option, as the chat libraries do.
+ */
+function parseDestination(options: unknown): Destination | null {
   if (typeof options !== 'object' || options === null || ('socket' in options && Boolean(options.socket))) return null;
   const host = 'host' in options && typeof options.host === 'string' ? options.host : '';
   const port = 'port' in options ? Number(options.port) : 0;
   return host === '' ? null : { host, port: port > 0 ? port : 443 };
 }
 
-/** `example.com` also means what ends with `.example.com`; so do `.example.com` and `*.example.com`. */
-export function isExcepted(except: readonly string[], { host, port }: Destination): boolean {
+/**
+ * Whether a NO_PROXY rule matches the destination. `example.com`, `.example.com` and `*.example.com` each match the
+ * domain and its subdomains.
+ */
+export function matchesNoProxy(except: readonly string[], { host, port }: Destination): boolean {
   const name = host.toLowerCase();
-  return except.some((each) => {
-    const [, rule = '', only] = /^(.*?)(?::(\d+))?$/.exec(each.toLowerCase()) ?? [];
-    if (only !== undefined && Number(only) !== port) return false;
+  return except.some((entry) => {
+    const [, rule = '', rulePort] = /^(.*?)(?::(\d+))?$/.exec(entry.toLowerCase()) ?? [];
+    if (rulePort !== undefined && Number(rulePort) !== port) return false;
     const domain = rule.replace(/^\*?\./, '');
     return rule === '*' || (domain !== '' && (name === domain || name.endsWith(`.${domain}`)));
   });
 }
 
-/** What is written before the proxy has made the connection waits for it. */
-function tunnelTo(proxy: Proxy, { host, port }: Destination): Duplex {
+/** Opens a CONNECT tunnel to the destination. Writes are buffered until the proxy has established the connection. */
+function openTunnel(proxy: ProxySettings, { host, port }: Destination): Duplex {
   const name = `the proxy ${new URL(proxy.url).host} (HTTPS_PROXY)`;
-  let asking: ClientRequest | null = null;
-  let line: Socket | null = null;
+  let connectRequest: ClientRequest | null = null;
+  let proxySocket: Socket | null = null;
   return new Duplex({
     construct(done) {
-      asking = askProxy(proxy, `${host}:${port}`);
-      asking.once('error', (error) => done(new Error(`${name} can't be reached: ${error.message}`)));
-      asking.once('connect', ({ statusCode = 0 }, socket: Socket, first: Buffer) => {
-        line = socket;
+      connectRequest = requestTunnel(proxy, `${host}:${port}`);
+      connectRequest.once('error', (error) => done(new Error(`${name} can't be reached: ${error.message}`)));
+      connectRequest.once('connect', ({ statusCode = 0 }, socket: Socket, head: Buffer) => {
+        proxySocket = socket;
         if (statusCode < 200 || statusCode > 299) {
           done(new Error(`${name} answered ${statusCode} for ${host}`));
           return;
         }
-        if (first.length > 0) this.push(first);
+        if (head.length > 0) this.push(head);
         socket.on('data', (bytes: Buffer) => {
           if (!this.push(bytes)) socket.pause();
         });
@@ -94,21 +100,21 @@ function tunnelTo(proxy: Proxy, { host, port }: Destination): Duplex {
         socket.on('error', (error) => this.destroy(error));
         done();
       });
-      asking.end();
+      connectRequest.end();
     },
-    read: () => void line?.resume(),
-    write: (bytes: Buffer, _, done) => void line?.write(bytes, done),
-    final: (done) => void line?.end(done),
+    read: () => void proxySocket?.resume(),
+    write: (bytes: Buffer, _, done) => void proxySocket?.write(bytes, done),
+    final: (done) => void proxySocket?.end(done),
     destroy(error, done) {
-      asking?.destroy();
-      line?.destroy();
+      connectRequest?.destroy();
+      proxySocket?.destroy();
       done(error);
     },
   });
 }
 
-function askProxy({ url, login }: Proxy, target: string): ClientRequest {
-  const right = login === null ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };
-  const how = { method: 'CONNECT', path: target, agent: false, headers: { host: target, ...right } };
-  return url.startsWith('https:') ? askSecurely(url, how) : ask(url, how);
+function requestTunnel({ url, login }: ProxySettings, target: string): ClientRequest {
+  const authHeader = login === null ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };
+  const requestOptions = { method: 'CONNECT', path: target, agent: false, headers: { host: target, ...authHeader } };
+  return url.startsWith('https:') ? askSecurely(url, requestOptions) : ask(url, requestOptions);
 }

@@ -1,31 +1,38 @@
 /**
- * What a platform refuses, as data: what becomes of the message, what to do about it, and which other way there is. The rows are each
- * platform's own, from its vendor's lists. A code that stands in none is never final: `passing`.
+ * Types and helpers for the tables that map a chat platform's error codes to a delivery outcome, an explanation and an
+ * optional fallback. Each platform defines its own rows from its vendor's documentation. An unlisted code is treated as
+ * transient and retried.
  */
-import type { Delivery } from '../../ports/chat.ts';
+import type { DeliveryResult } from '../../ports/chat.ts';
 
-export type Failure = Exclude<Delivery, { readonly kind: 'delivered' }>;
+export type DeliveryFailure = Exclude<DeliveryResult, { readonly kind: 'delivered' }>;
 
-export interface Refusal<Way extends string, About> {
-  /** `retry`: passes by itself. `blocked`: somebody can mend it, and `says` how. `gone`: what was meant is no more. */
-  readonly kind: Failure['kind'];
-  readonly says: (about: About) => string;
-  /** Another way to tell the same people. */
-  readonly round?: Way;
+export interface ErrorRule<TFallback extends string, TContext> {
+  /**
+   * `retry`: the error is transient. `blocked`: an administrator can fix the error, and the reason text explains how.
+   * `gone`: the target no longer exists.
+   */
+  readonly kind: DeliveryFailure['kind'];
+  readonly formatReason: (context: TContext) => string;
+  /** Alternative way to deliver the message to the same recipients. */
+  readonly fallback?: TFallback;
 }
 
-export type Row<Code extends string | number, Way extends string, About> = Refusal<Way, About> & {
+export type ErrorRow<Code extends string | number, TFallback extends string, TContext> = ErrorRule<
+  TFallback,
+  TContext
+> & {
   readonly codes: readonly Code[];
 };
 
-export function tableOf<Code extends string | number, Way extends string, About>(
-  rows: readonly Row<Code, Way, About>[],
-): ReadonlyMap<Code, Refusal<Way, About>> {
-  return new Map(rows.flatMap(({ codes, ...refusal }) => codes.map((code) => [code, refusal] as const)));
+export function buildErrorTable<Code extends string | number, TFallback extends string, TContext>(
+  rows: readonly ErrorRow<Code, TFallback, TContext>[],
+): ReadonlyMap<Code, ErrorRule<TFallback, TContext>> {
+  return new Map(rows.flatMap(({ codes, ...rule }) => codes.map((code) => [code, rule] as const)));
 }
 
-const PAUSE_MS = 2_000;
+const DEFAULT_RETRY_DELAY_MS = 2_000;
 
-export function passing(reason: string, afterMs: number = PAUSE_MS): Failure {
+export function transientFailure(reason: string, afterMs: number = DEFAULT_RETRY_DELAY_MS): DeliveryFailure {
   return { kind: 'retry', afterMs, reason };
 }

@@ -1,20 +1,20 @@
-/** Work whose end is awaited by nobody but a stop. */
-export interface UnderWay {
-  add(work: Promise<unknown>): void;
-  /** Resolves when nothing is left, also of what began meanwhile. Never rejects. */
-  over(): Promise<void>;
+/** Tracks background tasks so that shutdown can wait for them. */
+export interface PendingTasks {
+  add(task: Promise<unknown>): void;
+  /** Resolves when all tasks have settled, including tasks added while waiting. Never rejects. */
+  drain(): Promise<void>;
 }
 
-export function createUnderWay(): UnderWay {
-  const all = new Set<Promise<unknown>>();
+export function createPendingTasks(): PendingTasks {
+  const pending = new Set<Promise<unknown>>();
   return {
-    add(work) {
-      const end = (): void => void all.delete(ended);
-      const ended: Promise<void> = work.then(end, end);
-      all.add(ended);
+    add(task) {
+      const remove = (): void => void pending.delete(settled);
+      const settled: Promise<void> = task.then(remove, remove);
+      pending.add(settled);
     },
-    async over() {
-      while (all.size > 0) await Promise.all(all);
+    async drain() {
+      while (pending.size > 0) await Promise.all(pending);
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * A console's way into the running service: the same session, with the service behind it. Owns the connection, and what is said where
- * there is a socket but nobody to talk to.
+ * The client that attaches a console to the running service. It provides a session backend over the service's socket,
+ * and reports why the handshake failed if the socket exists but cannot be used.
  */
 import { once } from 'node:events';
 import { lstatSync, writeFileSync } from 'node:fs';
@@ -9,80 +9,95 @@ import { basename, join } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import type { ChatPort } from '../../ports/chat.ts';
-import { ATTACH_FAULTS } from '../../messages/cli/terminal.ts';
+import { ATTACH_ERRORS } from '../../messages/cli/terminal.ts';
 import { CONSOLE_ADDRESS, type ConsoleBackend } from './session.ts';
-import { listenTo, meetingPlace, say, type FromConsole, type FromService, type Handled, type Typed } from './wire.ts';
+import {
+  readFrames,
+  getConsoleSocketPaths,
+  sendFrame,
+  type ConsoleFrame,
+  type ServiceFrame,
+  type CommandOutcome,
+  type ConsoleInput,
+} from './wire.ts';
 
 export interface AttachedService {
   readonly backend: ConsoleBackend;
-  /** Whom the service takes this process for. */
+  /** The OS user that the service identified this process as. */
   readonly osUser: string;
   readonly pid: number;
   readonly clusters: readonly string[];
-  /** Fires when the service has gone, or has sent this console away. */
+  /** Fires when the service exits or disconnects this console. */
   readonly gone: AbortSignal;
-  /** What the service says from now on goes there. */
-  showOn(chat: ChatPort): void;
-  /** How the runs stand that this console handled; empty when nobody can say. */
+  /** Forwards all further posts and edits from the service to `chat`. */
+  forwardTo(chat: ChatPort): void;
+  /** Returns the states of the runs that this console handled, or an empty list if the service is unreachable. */
   runStates(): Promise<readonly RunState[]>;
-  leave(): void;
+  disconnect(): void;
 }
 
-export type Found =
+export type AttachResult =
   | { readonly kind: 'attached'; readonly service: AttachedService }
-  /** Nobody listens there. */
+  /** No service is listening on the socket. */
   | { readonly kind: 'none' }
   | { readonly kind: 'problem'; readonly problem: Pick<Problem, 'text' | 'next'> };
 
-interface Search {
+interface AttachOptions {
   readonly dataDir: string;
   readonly version: string;
-  /** How long the service may take to say who it is, in ms. Default 10 s. */
-  readonly patienceMs?: number;
+  /** Timeout for each handshake frame from the service, in ms. Default 10 s. */
+  readonly handshakeTimeoutMs?: number;
 }
 
-const PATIENCE_MS = 10_000;
-/** After Ctrl-C, for a service that does not answer any more. */
-const LAST_WORDS_MS = 3_000;
+const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** How long to wait for the service's reply after Ctrl-C before giving up. */
+const DETACH_GRACE_MS = 3_000;
 
-export async function findService({ dataDir, version, patienceMs = PATIENCE_MS }: Search): Promise<Found> {
-  const place = meetingPlace(dataDir);
-  const socket = await connect(place.socket);
+export async function connectToService({
+  dataDir,
+  version,
+  handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS,
+}: AttachOptions): Promise<AttachResult> {
+  const paths = getConsoleSocketPaths(dataDir);
+  const socket = await connect(paths.socket);
   if (socket === 'none') return { kind: 'none' };
-  if (socket === 'forbidden') return { kind: 'problem', problem: ATTACH_FAULTS.forbidden(dataDir) };
-  const line = createLine(socket);
-  const hello = await line.next('hello', patienceMs);
+  if (socket === 'forbidden') return { kind: 'problem', problem: ATTACH_ERRORS.forbidden(dataDir) };
+  const reader = createFrameReader(socket);
+  const hello = await reader.next('hello', handshakeTimeoutMs);
   if (hello === null) {
     socket.destroy();
-    return { kind: 'problem', problem: ATTACH_FAULTS.silent(dataDir) };
+    return { kind: 'problem', problem: ATTACH_ERRORS.notResponding(dataDir) };
   }
   if (hello.lockstep !== version) {
     socket.destroy();
-    return { kind: 'problem', problem: ATTACH_FAULTS.version(dataDir, hello.lockstep, version) };
+    return { kind: 'problem', problem: ATTACH_ERRORS.version(dataDir, hello.lockstep, version) };
   }
-  prove(join(place.directory, basename(hello.proof)));
-  say(socket, { kind: 'here' });
-  const welcome = await line.next('welcome', patienceMs);
+  writeProofFile(join(paths.directory, basename(hello.proof)));
+  sendFrame(socket, { kind: 'here' });
+  const welcome = await reader.next('welcome', handshakeTimeoutMs);
   if (welcome !== null) {
     const { osUser, clusters } = welcome;
-    return { kind: 'attached', service: serviceOver(socket, line, { osUser, clusters, pid: hello.pid }) };
+    return { kind: 'attached', service: createAttachedService(socket, reader, { osUser, clusters, pid: hello.pid }) };
   }
   socket.destroy();
-  return { kind: 'problem', problem: ATTACH_FAULTS.refused(dataDir) };
+  return { kind: 'problem', problem: ATTACH_ERRORS.refused(dataDir) };
 }
 
-/** The file is this user's, which nobody else could make so. Without it the service records that it does not know who this is. */
-function prove(path: string): void {
+/**
+ * Creates a file whose owner proves this process's OS user to the service. If the file is missing, the service records
+ * the user as unknown.
+ */
+function writeProofFile(path: string): void {
   try {
     writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
   } catch {
-    // A full disk takes no file, and that is when somebody has to come in.
+    // Attach anyway: the file cannot be created on a full disk, which is exactly when an operator needs access.
   }
 }
 
 async function connect(path: string): Promise<Socket | 'none' | 'forbidden'> {
   try {
-    // Where nothing is, nothing is asked.
+    // Skip the connection attempt if the socket does not exist.
     lstatSync(path);
     const socket = createConnection(path);
     await once(socket, 'connect');
@@ -93,122 +108,128 @@ async function connect(path: string): Promise<Socket | 'none' | 'forbidden'> {
   }
 }
 
-type Of<K extends FromService['kind']> = Extract<FromService, { kind: K }>;
+type FrameOfKind<K extends ServiceFrame['kind']> = Extract<ServiceFrame, { kind: K }>;
 
-interface Line {
-  /** Null when it does not come in time, or the connection ends. */
-  next<K extends FromService['kind']>(kind: K, withinMs: number): Promise<Of<K> | null>;
-  /** Everything that comes from now on. */
-  hear(take: (frame: FromService) => void): void;
+interface FrameReader {
+  /**
+   * Waits for the next frame. Resolves to null if it is of another kind, the timeout expires or the connection closes.
+   */
+  next<K extends ServiceFrame['kind']>(kind: K, timeoutMs: number): Promise<FrameOfKind<K> | null>;
+  /** Passes all further frames to the listener. */
+  subscribe(listener: (frame: ServiceFrame) => void): void;
   readonly gone: AbortSignal;
 }
 
-function createLine(socket: Socket): Line {
+function createFrameReader(socket: Socket): FrameReader {
   const gone = new AbortController();
-  let take: (frame: FromService) => void = () => undefined;
+  let listener: (frame: ServiceFrame) => void = () => undefined;
   socket.on('error', () => undefined);
   socket.on('close', () => gone.abort());
-  // The service is of this very version once it has said so, and what else speaks here fits no frame that is waited for.
+  // The cast is safe: the handshake verifies that the service runs this version, and a frame from any other program
+  // matches no expected kind.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- see above
-  listenTo(socket, Number.MAX_SAFE_INTEGER, (frame) => take(frame as FromService));
+  readFrames(socket, Number.MAX_SAFE_INTEGER, (frame) => listener(frame as ServiceFrame));
   return {
     gone: gone.signal,
-    next: (kind, withinMs) =>
+    next: (kind, timeoutMs) =>
       new Promise((resolve) => {
-        const timer = setTimeout(() => resolve(null), withinMs);
+        const timer = setTimeout(() => resolve(null), timeoutMs);
         const end = (): void => resolve(null);
         gone.signal.addEventListener('abort', end, { once: true });
-        take = (frame) => {
+        listener = (frame) => {
           clearTimeout(timer);
           gone.signal.removeEventListener('abort', end);
-          resolve(isOf(frame, kind) ? frame : null);
+          resolve(isFrameOfKind(frame, kind) ? frame : null);
         };
       }),
-    hear(taker) {
-      take = taker;
+    subscribe(newListener) {
+      listener = newListener;
     },
   };
 }
 
-function isOf<K extends FromService['kind']>(frame: FromService | null, kind: K): frame is Of<K> {
+function isFrameOfKind<K extends ServiceFrame['kind']>(frame: ServiceFrame | null, kind: K): frame is FrameOfKind<K> {
   return typeof frame === 'object' && frame?.kind === kind;
 }
 
-type Answer = Extract<FromService, { ask: number }>;
-type Question = { readonly kind: 'typed'; readonly name: string; readonly body: Typed } | Settle;
-interface Settle {
+type ResponseFrame = Extract<ServiceFrame, { ask: number }>;
+type RequestFrame = { readonly kind: 'typed'; readonly name: string; readonly body: ConsoleInput } | SettleRequest;
+interface SettleRequest {
   readonly kind: 'settle';
-  readonly what: Extract<FromConsole, { kind: 'settle' }>['what'];
+  readonly what: Extract<ConsoleFrame, { kind: 'settle' }>['what'];
 }
 
-const LOST: Handled = { kind: 'threw', runs: [], background: false };
+const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
-type Named = Pick<AttachedService, 'osUser' | 'pid' | 'clusters'>;
+type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters'>;
 
-function serviceOver(socket: Socket, line: Line, named: Named): AttachedService {
-  const asked = new Map<number, (answer: Answer | null) => void>();
-  let count = 0;
+function createAttachedService(socket: Socket, reader: FrameReader, info: ServiceInfo): AttachedService {
+  const pending = new Map<number, (answer: ResponseFrame | null) => void>();
+  let lastRequestId = 0;
   let chat: ChatPort | null = null;
 
-  line.hear((frame) => {
+  reader.subscribe((frame) => {
     if (frame.kind === 'post' || frame.kind === 'edit') {
       const { kind, id, user, thread, message, data } = frame;
       const address = { ...CONSOLE_ADDRESS, user, thread };
       if (kind === 'post') void chat?.post(address, { message, data }, id);
       else void chat?.edit(address, id, { message, data });
     } else if ('ask' in frame) {
-      asked.get(frame.ask)?.(frame);
+      pending.get(frame.ask)?.(frame);
     }
   });
-  line.gone.addEventListener('abort', () => {
-    for (const answer of [...asked.values()]) answer(null);
+  reader.gone.addEventListener('abort', () => {
+    for (const answer of [...pending.values()]) answer(null);
   });
 
-  /** Null when the service has gone, or says nothing for a while after the person stopped waiting. */
-  const ask = (question: Question, detached?: AbortSignal): Promise<Answer | null> =>
+  /**
+   * Sends a request and waits for its response. Resolves to null if the service disconnects, or does not respond within
+   * `DETACH_GRACE_MS` after the user stopped waiting.
+   */
+  const sendRequest = (request: RequestFrame, detached?: AbortSignal): Promise<ResponseFrame | null> =>
     new Promise((resolve) => {
-      if (line.gone.aborted) return resolve(null);
-      count += 1;
-      const number = count;
+      if (reader.gone.aborted) return resolve(null);
+      lastRequestId += 1;
+      const requestId = lastRequestId;
       const detach = (): void => {
-        say(socket, { kind: 'detached', ask: number });
-        setTimeout(() => asked.get(number)?.(null), LAST_WORDS_MS).unref();
+        sendFrame(socket, { kind: 'detached', ask: requestId });
+        setTimeout(() => pending.get(requestId)?.(null), DETACH_GRACE_MS).unref();
       };
-      asked.set(number, (answer) => {
-        asked.delete(number);
+      pending.set(requestId, (answer) => {
+        pending.delete(requestId);
         detached?.removeEventListener('abort', detach);
         resolve(answer);
       });
-      say(socket, { ...question, ask: number });
+      sendFrame(socket, { ...request, ask: requestId });
       if (detached?.aborted === true) detach();
       else detached?.addEventListener('abort', detach, { once: true });
     });
 
-  const statesAfter = async (what: Settle['what']): Promise<readonly RunState[]> => {
-    const answer = await ask({ kind: 'settle', what });
+  const fetchRunStates = async (what: SettleRequest['what']): Promise<readonly RunState[]> => {
+    const answer = await sendRequest({ kind: 'settle', what });
     return answer?.kind === 'settled' ? answer.states : [];
   };
 
   return {
-    ...named,
-    gone: line.gone,
+    ...info,
+    gone: reader.gone,
     backend: {
       async handle({ person, body, detached }) {
         if (body.kind !== 'line' && body.kind !== 'press') throw new Error('a console types lines and presses buttons');
-        const typed: Typed =
+        const input: ConsoleInput =
           body.kind === 'line'
             ? body
             : { kind: 'press', token: body.token, ...(typeof body.text === 'string' ? { text: body.text } : {}) };
-        const answer = await ask({ kind: 'typed', name: person.id, body: typed }, detached);
-        return answer?.kind === 'handled' ? answer.outcome : LOST;
+        const answer = await sendRequest({ kind: 'typed', name: person.id, body: input }, detached);
+        return answer?.kind === 'handled' ? answer.outcome : CONNECTION_LOST;
       },
-      runsIdle: async () => void (await statesAfter('runs')),
-      outboxIdle: async () => void (await statesAfter('cards')),
+      runsIdle: async () => void (await fetchRunStates('runs')),
+      outboxIdle: async () => void (await fetchRunStates('cards')),
     },
-    showOn(screen) {
+    forwardTo(screen) {
       chat = screen;
     },
-    runStates: () => statesAfter('now'),
-    leave: () => void socket.end(),
+    runStates: () => fetchRunStates('now'),
+    disconnect: () => void socket.end(),
   };
 }

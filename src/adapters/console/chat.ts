@@ -1,31 +1,32 @@
 /**
- * The console as a chat: posts and edits are printed, as text or as JSON lines. Owns what the last card's buttons are, and that an
- * edit does not print the whole card again: a screen shows the card of a run that goes on as it is, elsewhere a line says what is new.
+ * The console's chat adapter, which prints posts and edits as text or JSON lines and remembers the buttons of the last
+ * card. An edit of an active run does not reprint the whole card: an interactive terminal redraws it in place, and
+ * other outputs get one line per change.
  */
 import type { Action } from '../../chat/message.ts';
-import type { Data, RunData } from '../../domain/json-output.ts';
+import type { JsonOutput, RunData } from '../../domain/json-output.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { RUN_WORDS, STEP_SIGN } from '../../messages/cards/values.ts';
-import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
+import { RUN_STATE_LABELS, STEP_LABELS } from '../../messages/cards/values.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
-import { visibleLine } from '../../chat/visible.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import { padTo } from '../../chat/columns.ts';
-import { withFiles } from './files.ts';
-import { jsonLine } from './json.ts';
-import { createScreenCards, type LiveScreen } from './on-screen.ts';
+import { saveAttachments } from './files.ts';
+import { formatJsonLine } from './json.ts';
+import { createLiveCards, type LiveScreen } from './on-screen.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';
 
 export interface Output {
-  /** Whole lines, without the last line break. */
+  /** Prints complete lines. `text` has no trailing newline. */
   print(text: string): void;
-  /** A line that the next output replaces; printed like any other where that can't be done. */
+  /** Prints a line that the next output replaces. Falls back to `print` if the output cannot be redrawn. */
   progress(text: string): void;
-  /** Absent where nothing can be drawn twice. */
+  /** Absent if the output cannot be redrawn, as with a pipe. */
   readonly screen?: LiveScreen;
 }
 
 export interface ConsoleChat extends ChatPort {
-  /** The n-th button of the last card that has any, counted from 1. */
+  /** Returns button `n` (1-based) of the most recent card that has buttons. */
   button(n: number): Action | null;
 }
 
@@ -33,67 +34,67 @@ export interface ConsoleChatOptions {
   readonly output: Output;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly json: boolean;
-  /** Asked at every message, since a window changes its width. */
+  /** Called for every message, because the terminal can be resized. */
   readonly layout: () => Layout;
-  /** Where files that come with a message are written; without it they are named and not kept. */
+  /** Directory for message attachments. If absent, attachments are listed by name but not saved. */
   readonly filesDirectory?: string;
 }
 
-interface Shown {
+interface PrintedCard {
   readonly thread: string | null;
-  readonly rendered: Rendered;
+  readonly rendered: RenderedMessage;
 }
 
-/** Cards of which an edit can still be compared; older ones are printed whole. */
-const MOST_SHOWN = 200;
+/** Number of recent cards kept for comparison with their edits. An edit of an older card prints the whole card. */
+const MAX_REMEMBERED_CARDS = 200;
 
 export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
-  const shown = new Map<string, Shown>();
+  const shown = new Map<string, PrintedCard>();
   const { screen } = options.output;
-  const screenCards = screen === undefined ? null : createScreenCards({ ...options, screen });
+  const screenCards = screen === undefined ? null : createLiveCards({ ...options, screen });
   let last: { readonly id: string; readonly actions: readonly Action[] } | null = null;
 
-  const remember = (id: string, thread: string | null, rendered: Rendered): void => {
+  const remember = (id: string, thread: string | null, rendered: RenderedMessage): void => {
     shown.delete(id);
     shown.set(id, { thread, rendered });
     const oldest = shown.keys().next().value;
-    if (shown.size > MOST_SHOWN && oldest !== undefined) shown.delete(oldest);
+    if (shown.size > MAX_REMEMBERED_CARDS && oldest !== undefined) shown.delete(oldest);
     const { actions } = rendered.message;
     if (actions.length > 0) last = { id, actions };
     else if (last?.id === id) last = null;
   };
 
-  const say = (kind: 'post' | 'edit', address: Address, id: string, given: Rendered): Delivery => {
-    const message = withFiles(given.message, given.files ?? [], options.filesDirectory ?? null);
-    const rendered: Rendered = { ...given, message };
+  const deliver = (kind: 'post' | 'edit', address: Address, id: string, original: RenderedMessage): DeliveryResult => {
+    const message = saveAttachments(original.message, original.files ?? [], options.filesDirectory ?? null);
+    const rendered: RenderedMessage = { ...original, message };
     const before = shown.get(id) ?? null;
     const thread = kind === 'edit' ? (before?.thread ?? address.thread) : address.thread;
     remember(id, thread, rendered);
     if (options.json) {
       const to = { channel: address.channel, user: address.user };
-      options.output.print(jsonLine({ at: options.clock.nowMs(), kind, id, thread, to, rendered }));
+      options.output.print(formatJsonLine({ at: options.clock.nowMs(), kind, id, thread, to, rendered }));
     } else {
       const isEdit = kind === 'edit';
       const printed = { id, thread, rendered, before: isEdit ? before : null, isEdit };
-      if (screenCards?.shows(printed) !== true) printText(options, printed);
+      if (screenCards?.tryShow(printed) !== true) printText(options, printed);
     }
     return { kind: 'delivered', externalId: id };
   };
 
   return {
     platform: 'console',
-    post: (address, rendered, nonce) => Promise.resolve(say('post', address, nonce, rendered)),
-    edit: (address, id, rendered) => Promise.resolve(say('edit', address, id, rendered)),
+    post: (address, rendered, nonce) => Promise.resolve(deliver('post', address, nonce, rendered)),
+    edit: (address, id, rendered) => Promise.resolve(deliver('edit', address, id, rendered)),
     button: (n) => last?.actions[n - 1] ?? null,
   };
 }
 
-interface Printed extends Shown {
-  readonly before: Shown | null;
+interface CardUpdate extends PrintedCard {
+  readonly before: PrintedCard | null;
   readonly isEdit: boolean;
 }
 
-function printText(options: ConsoleChatOptions, { thread, rendered, before, isEdit }: Printed): void {
+function printText(options: ConsoleChatOptions, { thread, rendered, before, isEdit }: CardUpdate): void {
   const { output } = options;
   const layout = options.layout();
   if (rendered.message.blocks.length === 0) {
@@ -102,10 +103,10 @@ function printText(options: ConsoleChatOptions, { thread, rendered, before, isEd
   }
   if (isEdit && rendered.data === null) {
     const { summary } = rendered.message;
-    if (summary !== before?.rendered.message.summary) output.print(`  ${visibleLine(summary)}`);
+    if (summary !== before?.rendered.message.summary) output.print(`  ${toVisibleLine(summary)}`);
     return;
   }
-  const changes = before === null ? null : changesOf(before.rendered.data, rendered.data);
+  const changes = before === null ? null : formatRunChanges(before.rendered.data, rendered.data);
   if (changes !== null) {
     if (changes.length > 0) output.print(changes.join('\n'));
     return;
@@ -113,22 +114,30 @@ function printText(options: ConsoleChatOptions, { thread, rendered, before, isEd
   output.print(renderCard(rendered.message, thread, layout));
 }
 
-/** The lines that say what is new in a run that goes on; null when the whole card is due (no run, or it ended, paused, or waits for its time). */
-function changesOf(before: Data | null, after: Data | null): readonly string[] | null {
+/**
+ * Returns one line per change of an active run. Returns null if the whole card should be printed: the card is not a
+ * run, or the run has just ended, paused or been scheduled.
+ */
+function formatRunChanges(before: JsonOutput | null, after: JsonOutput | null): readonly string[] | null {
   if (after === null || after.kind !== 'run') return null;
   const earlier = before !== null && before.kind === 'run' ? before : null;
-  const turned = earlier?.state !== after.state;
-  const isAppointed = after.state === 'approved' && after.startsAt !== null;
-  if (turned && (isEnded(after.state) || after.state === 'paused' || isAppointed)) return null;
-  return [...(turned ? [`  ${after.run}: ${RUN_WORDS[after.state]}`] : []), ...stepChanges(earlier, after)];
+  const hasStateChanged = earlier?.state !== after.state;
+  const isScheduled = after.state === 'approved' && after.startsAt !== null;
+  if (hasStateChanged && (isEnded(after.state) || after.state === 'paused' || isScheduled)) return null;
+  return [
+    ...(hasStateChanged ? [`  ${after.run}: ${RUN_STATE_LABELS[after.state]}`] : []),
+    ...formatStepChanges(earlier, after),
+  ];
 }
 
-function stepChanges(before: RunData | null, after: RunData): readonly string[] {
-  const known = new Map(before?.steps.map((step) => [`${step.id}@${step.member}`, step.state] as const));
-  const changed = after.steps.filter((step) => step.state !== (known.get(`${step.id}@${step.member}`) ?? 'pending'));
+function formatStepChanges(before: RunData | null, after: RunData): readonly string[] {
+  const previousStates = new Map(before?.steps.map((step) => [`${step.id}@${step.member}`, step.state] as const));
+  const changed = after.steps.filter(
+    (step) => step.state !== (previousStates.get(`${step.id}@${step.member}`) ?? 'pending'),
+  );
   const width = Math.max(0, ...after.steps.map((step) => step.id.length));
   const members = Math.max(0, ...after.steps.map((step) => step.member.length));
   return changed.map(
-    (step) => `  ${after.run}  ${padTo(step.id, width)}  ${padTo(step.member, members)}  ${STEP_SIGN[step.state]}`,
+    (step) => `  ${after.run}  ${padTo(step.id, width)}  ${padTo(step.member, members)}  ${STEP_LABELS[step.state]}`,
   );
 }

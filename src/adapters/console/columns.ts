@@ -1,28 +1,28 @@
-/** Wrapping for a terminal. Pure. Takes text that is already visible (no control characters). */
-import { widthOf } from '../../chat/columns.ts';
+/** Word wrapping for a terminal. The input must already be escaped (no control characters). */
+import { displayWidth } from '../../chat/columns.ts';
 
-/** Not between a number and its unit: `22 s`. */
+/** Matches a space at which a line may break, which excludes the space between a number and its unit (`22 s`). */
 const BREAK = / (?<!\d (?=(?:ms|s|min|h|d|[KMG]B)(?![\p{L}\p{N}])))/u;
 const NO_BREAK = '\u00a0';
 
-/** For text of which no line begins within, where there is room for the whole. */
-export function unbroken(text: string, width: number): string {
-  return widthOf(text) <= width ? text.replaceAll(' ', NO_BREAK) : text;
+/** Replaces spaces with no-break spaces so that `wrap` keeps the text on one line, provided that it fits in `width`. */
+export function keepTogether(text: string, width: number): string {
+  return displayWidth(text) <= width ? text.replaceAll(' ', NO_BREAK) : text;
 }
 
-/** Breaks at blanks; a word that is wider than a line is cut. At least one line. */
+/** Wraps at spaces and splits any word that is wider than `width`. Always returns at least one line. */
 export function wrap(text: string, width: number): readonly string[] {
   const limit = Math.max(1, width);
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(BREAK)) {
     const joined = line === '' ? word : `${line} ${word}`;
-    if (widthOf(joined) <= limit) {
+    if (displayWidth(joined) <= limit) {
       line = joined;
       continue;
     }
     if (line !== '') lines.push(line);
-    const pieces = cut(word, limit);
+    const pieces = splitAtWidth(word, limit);
     lines.push(...pieces.slice(0, -1));
     line = pieces.at(-1) ?? '';
   }
@@ -30,14 +30,14 @@ export function wrap(text: string, width: number): readonly string[] {
   return lines.map((each) => each.replaceAll(NO_BREAK, ' '));
 }
 
-const SIGNS = new Intl.Segmenter('en', { granularity: 'grapheme' });
+const GRAPHEMES = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
-/** Cuts at the column, and never through a sign that is made of several characters. */
-function cut(text: string, width: number): readonly string[] {
+/** Splits text into pieces of at most `width` columns, never inside a grapheme cluster. */
+function splitAtWidth(text: string, width: number): readonly string[] {
   const pieces: string[] = [];
   let piece = '';
-  for (const { segment } of SIGNS.segment(text)) {
-    if (piece !== '' && widthOf(piece + segment) > width) {
+  for (const { segment } of GRAPHEMES.segment(text)) {
+    if (piece !== '' && displayWidth(piece + segment) > width) {
       pieces.push(piece);
       piece = '';
     }

@@ -1,4 +1,4 @@
-/** TAB: the commands, then clusters, options and their values, out of the definitions. Pure. */
+/** Tab completion of commands, clusters, options and option values, derived from the command definitions. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Command, ParamType } from '../../app/parser/command-definition.ts';
 
@@ -7,7 +7,7 @@ export interface CompletionSource {
   readonly clusters: readonly string[];
 }
 
-/** What could stand in place of the last word, and that word, as `node:readline` wants it. */
+/** Returns the completions for the last word, and the word itself, in the format that `node:readline` expects. */
 export function complete(line: string, { commands, clusters }: CompletionSource): [string[], string] {
   const words = line
     .replace(/^\s*\/?lxd\s+/, '')
@@ -21,21 +21,22 @@ export function complete(line: string, { commands, clusters }: CompletionSource)
   if (words.length <= 1) return matching([...commands.map((command) => command.name), '/as']);
   const command = commands.find((each) => each.name === words[0]);
   if (command === undefined) return [[], word];
-  const before = words.at(-2) ?? '';
-  const wanted = before.startsWith('--') ? command.params[before.slice(2)] : undefined;
-  if (wanted !== undefined && wanted.type.kind !== 'flag') return matching(valuesOf(wanted.type, commands, clusters));
-  if (word.startsWith('-')) return matching(optionsOf(command, words));
+  const previousWord = words.at(-2) ?? '';
+  const optionParam = previousWord.startsWith('--') ? command.params[previousWord.slice(2)] : undefined;
+  if (optionParam !== undefined && optionParam.type.kind !== 'flag')
+    return matching(listValues(optionParam.type, commands, clusters));
+  if (word.startsWith('-')) return matching(listUnusedOptions(command, words));
   const first = Object.values(command.params).find((param) => param.place === 'argument');
-  return matching(first === undefined || words.length > 2 ? [] : valuesOf(first.type, commands, clusters));
+  return matching(first === undefined || words.length > 2 ? [] : listValues(first.type, commands, clusters));
 }
 
-function optionsOf(command: Command, words: readonly string[]): readonly string[] {
+function listUnusedOptions(command: Command, words: readonly string[]): readonly string[] {
   return Object.entries(command.params)
     .filter(([name, param]) => param.place === 'option' && !words.slice(0, -1).includes(`--${name}`))
     .map(([name]) => `--${name}`);
 }
 
-function valuesOf(type: ParamType, commands: readonly Command[], clusters: readonly string[]): readonly string[] {
+function listValues(type: ParamType, commands: readonly Command[], clusters: readonly string[]): readonly string[] {
   switch (type.kind) {
     case 'cluster':
     case 'text':

@@ -1,29 +1,32 @@
 /**
- * What becomes of files at the console: they are written into a directory, and the message says where. A file that can't be written is
- * said as well, and never fails the message.
+ * Saves message attachments for the console and adds their paths to the message. A failed write is reported in the
+ * message and never fails the delivery.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Block, Message } from '../../chat/message.ts';
-import type { FilePart } from '../../ports/chat.ts';
-import { fileWords, notKeptWords } from '../../messages/cli/terminal.ts';
+import type { FileAttachment } from '../../ports/chat.ts';
+import { formatFileSaveResult, formatFileNotSaved } from '../../messages/cli/terminal.ts';
 
-/** The message with the path of each file as small print. Without a directory, files are named and not kept. */
-export function withFiles(message: Message, files: readonly FilePart[], directory: string | null): Message {
+/**
+ * Writes the files to `directory` and returns the message with one note per file. If `directory` is null, the files are
+ * listed but not saved.
+ */
+export function saveAttachments(message: Message, files: readonly FileAttachment[], directory: string | null): Message {
   if (files.length === 0) return message;
-  return { ...message, blocks: [...message.blocks, ...files.map((file) => noteOf(file, directory))] };
+  return { ...message, blocks: [...message.blocks, ...files.map((file) => saveAttachment(file, directory))] };
 }
 
-function noteOf(file: FilePart, directory: string | null): Block {
-  if (directory === null) return note(notKeptWords(file.name));
+function saveAttachment(file: FileAttachment, directory: string | null): Block {
+  if (directory === null) return note(formatFileNotSaved(file.name));
   const path = join(directory, file.name);
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     writeFileSync(path, file.bytes, { mode: 0o600 });
-    return note(fileWords(path, null));
+    return note(formatFileSaveResult(path, null));
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    return note(fileWords(path, reason));
+    return note(formatFileSaveResult(path, reason));
   }
 }
 

@@ -1,15 +1,16 @@
 /**
- * A person at a terminal: prompt, history, TAB, Ctrl-C. One may type at any time; whoever enters the next line no longer waits for a run
- * that is under way. The first Ctrl-C during a command ends the waiting as well, not the work; at the prompt it says how to leave. A
- * button that needs a confirmation asks for it.
+ * The interactive console: prompt, history, tab completion, Ctrl-C and button confirmations.
+ *
+ * The user can type at any time. Entering another line or pressing Ctrl-C stops waiting for the current command, but
+ * does not cancel its work. At the prompt, Ctrl-C explains how to exit.
  */
 import { createInterface, type Interface, type Key } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { howToLeaveWords, noLongerWaitingWords, nothingDoneWords } from '../../messages/cli/terminal.ts';
+import { formatQuitHint, formatWaitInterrupted, formatInputCanceled } from '../../messages/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
 import { complete, type CompletionSource } from './complete.ts';
 import type { TerminalOutput } from './output.ts';
-import type { Screen, TypedLine } from './screen.ts';
+import type { Screen, InputLine } from './screen.ts';
 import type { ConsoleSession } from './session.ts';
 
 export interface InteractiveOptions {
@@ -19,10 +20,10 @@ export interface InteractiveOptions {
   readonly session: ConsoleSession;
   readonly chat: ConsoleChat;
   readonly completion: CompletionSource;
-  /** Fires when the process is asked to end. */
+  /** Fires when the process is asked to shut down. */
   readonly stop: AbortSignal;
-  /** What leaving means for a run that is under way. */
-  readonly afterwards: string;
+  /** Text that explains what happens to an active run if the user exits. */
+  readonly exitNotice: string;
 }
 
 export async function runInteractive(options: InteractiveOptions): Promise<void> {
@@ -34,76 +35,83 @@ export async function runInteractive(options: InteractiveOptions): Promise<void>
     historySize: 500,
     removeHistoryDuplicates: true,
   });
-  const typed = typedLine(terminal, options.stdout);
+  const inputLine = createInputLine(terminal, options.stdout);
   const state = { busy: new AbortController(), working: true };
-  /** Without a screen a prompt would stand in the middle of what is said. */
-  const work = (): void => {
+  /**
+   * Marks a command as running. Hides the prompt if the terminal cannot redraw, because it would end up in the middle
+   * of the output.
+   */
+  const markBusy = (): void => {
     state.busy = new AbortController();
     state.working = true;
     if (output.screen === undefined) output.typing(null);
   };
-  const wait = (): void => {
+  const showPrompt = (): void => {
     state.working = false;
     terminal.setPrompt(`${session.name}> `);
-    output.typing(typed);
+    output.typing(inputLine);
   };
   terminal.on('SIGINT', () => {
     if (state.working && !state.busy.signal.aborted) {
-      output.print(noLongerWaitingWords());
+      output.print(formatWaitInterrupted());
       state.busy.abort();
     } else {
-      output.print(howToLeaveWords(options.afterwards));
+      output.print(formatQuitHint(options.exitNotice));
     }
   });
   terminal.on('line', () => {
     if (state.working) state.busy.abort();
   });
   terminal.on('close', () => output.typing(null));
-  if (output.screen !== undefined) makeWay(terminal, options.input, output.screen);
+  if (output.screen !== undefined) hideLiveAreaOnCursorMove(terminal, options.input, output.screen);
   stop.addEventListener('abort', () => terminal.close(), { once: true });
   await session.settle(stop);
-  wait();
+  showPrompt();
   for await (const line of terminal) {
     if (/^\s*(?:exit|quit|\/exit|\/quit)\s*$/i.test(line)) break;
-    work();
-    const go = await confirmed(line, options, terminal);
-    if (go) await session.line(line, AbortSignal.any([state.busy.signal, stop]));
-    else output.print(nothingDoneWords());
+    markBusy();
+    const isConfirmed = await confirmButtonClick(line, options, terminal);
+    if (isConfirmed) await session.line(line, AbortSignal.any([state.busy.signal, stop]));
+    else output.print(formatInputCanceled());
     if (stop.aborted) break;
-    wait();
+    showPrompt();
   }
   terminal.close();
 }
 
-function typedLine(terminal: Interface, stdout: Writable): TypedLine {
+function createInputLine(terminal: Interface, stdout: Writable): InputLine {
   const rowsAbove = (): number => terminal.getCursorPos().rows;
   return {
     rowsAbove,
     draw() {
-      // Readline goes up by as many rows before it draws.
+      // Readline moves the cursor up by this many rows before it redraws.
       stdout.write('\n'.repeat(rowsAbove()));
       terminal.prompt(true);
     },
   };
 }
 
-/** Keys at which readline or the shell goes on in another row. */
-const LEAVE_ROW: ReadonlySet<string> = new Set(['return', 'enter', 'tab']);
-const LEAVE_ROW_WITH_CTRL: ReadonlySet<string> = new Set(['l', 'z']);
+/** Keys that make readline or the shell move the cursor to another row. */
+const ROW_CHANGING_KEYS: ReadonlySet<string> = new Set(['return', 'enter', 'tab']);
+const ROW_CHANGING_CTRL_KEYS: ReadonlySet<string> = new Set(['l', 'z']);
 
-/** What still changes is out of the way while the cursor moves by another hand than the screen's. */
-function makeWay(terminal: Interface, input: Readable, screen: Screen): void {
+/** Hides the live area while readline or the shell moves the cursor, and redraws it afterwards. */
+function hideLiveAreaOnCursorMove(terminal: Interface, input: Readable, screen: Screen): void {
   input.prependListener('keypress', (_text: string | undefined, key: Key | undefined) => {
     const name = key?.name ?? '';
-    if (!LEAVE_ROW.has(name) && !(key?.ctrl === true && LEAVE_ROW_WITH_CTRL.has(name))) return;
-    screen.lift();
+    if (!ROW_CHANGING_KEYS.has(name) && !(key?.ctrl === true && ROW_CHANGING_CTRL_KEYS.has(name))) return;
+    screen.hideLiveArea();
     setImmediate(() => screen.draw());
   });
-  // Back in the foreground, below what the shell has said.
+  // Redraw below the shell's output when the process returns to the foreground.
   terminal.on('SIGCONT', () => screen.draw());
 }
 
-async function confirmed(line: string, { chat, output }: InteractiveOptions, terminal: Interface): Promise<boolean> {
+async function confirmButtonClick(
+  line: string,
+  { chat, output }: InteractiveOptions,
+  terminal: Interface,
+): Promise<boolean> {
   const button = /^\s*[1-9][0-9]{0,2}\s*$/.test(line) ? chat.button(Number(line)) : null;
   if (button === null || button.confirm === null) return true;
   output.print(button.confirm.text);

@@ -1,60 +1,63 @@
 /**
- * Cards on a screen, where one can take another's place: a trouble has one card. That of its incident gives way to the plan, the plan's
- * run is drawn where it stands as often as it changes, and printed once at its end. What is said of it besides is not shown, since the
- * card says it, and neither is what a button of the card would show.
+ * Shows cards on a terminal that can redraw, so that each problem has a single card. The plan replaces the incident
+ * card, and the run card is redrawn in place until it is printed a final time. Messages that repeat the card, or that
+ * one of its buttons would show, are suppressed.
  */
 import type { Message } from '../../chat/message.ts';
-import { describeSoFar } from '../../messages/cards/values.ts';
-import type { Data } from '../../domain/json-output.ts';
-import type { Rendered } from '../../ports/chat.ts';
+import { formatElapsed } from '../../messages/cards/values.ts';
+import type { JsonOutput } from '../../domain/json-output.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';
 import type { Screen } from './screen.ts';
 
 export type LiveScreen = Pick<Screen, 'hold' | 'live' | 'print'>;
 
-interface Said {
+interface CardMessage {
   readonly id: string;
   readonly thread: string | null;
-  readonly rendered: Rendered;
+  readonly rendered: RenderedMessage;
   readonly isEdit: boolean;
 }
 
-/** Narrower than most windows, so that one may be made smaller while a card is drawn again and again. */
+/**
+ * Maximum width of a live card. It is narrower than most windows, so that shrinking the window does not break
+ * redrawing.
+ */
 const LIVE_WIDTH = 64;
-/** So that a run is seen to go on while nothing else changes: its time counts on. */
+/** Redraw interval, which keeps the elapsed time counting while nothing else changes. */
 const TICK_MS = 1_000;
 
-export interface ScreenCards {
-  /** False for what is to be printed like anywhere else. */
-  shows(said: Said): boolean;
+export interface LiveCards {
+  /** Displays or suppresses the message. Returns false if the caller should print it normally. */
+  tryShow(card: CardMessage): boolean;
 }
 
-interface ScreenCardsOptions {
+interface LiveCardsOptions {
   readonly screen: LiveScreen;
   readonly layout: () => Layout;
   readonly clock: Pick<Clock, 'nowMs'>;
 }
 
-export function createScreenCards(options: ScreenCardsOptions): ScreenCards {
+export function createLiveCards(options: LiveCardsOptions): LiveCards {
   const { screen, layout } = options;
-  /** Cards that have a button for what hangs in their thread. */
+  /** IDs of cards with an `explain` button. The explanation in their thread is suppressed. */
   const explained = new Set<string>();
-  /** Threads with a plan that waits for approval. */
+  /** Threads that contain a plan awaiting approval. */
   const planned = new Set<string | null>();
   const runs = createRunningCards(options);
 
-  function isSaidAlready({ id, thread, rendered: { data, interim }, isEdit }: Said): boolean {
+  function isRedundant({ id, thread, rendered: { data, interim }, isEdit }: CardMessage): boolean {
     if (isEdit) return data === null && (planned.has(id) || runs.has(id));
     if (data?.kind === 'explanation') return thread !== null && explained.has(thread);
     return interim === true && runs.has(thread);
   }
 
   return {
-    shows(said) {
-      const { id, thread, rendered, isEdit } = said;
+    tryShow(card) {
+      const { id, thread, rendered, isEdit } = card;
       const { message, data } = rendered;
-      if (isSaidAlready(said)) return true;
+      if (isRedundant(card)) return true;
       if (message.actions.some(({ command }) => command?.startsWith('explain '))) explained.add(id);
       if (data?.kind === 'plan') planned.add(thread);
       else if (isEdit) planned.delete(thread);
@@ -67,64 +70,64 @@ export function createScreenCards(options: ScreenCardsOptions): ScreenCards {
         screen.hold(id, renderCard(message, null, layout()));
         return true;
       }
-      return runs.shows(said);
+      return runs.tryShow(card);
     },
   };
 }
 
-interface RunningCards extends ScreenCards {
-  /** Whether the run in that thread goes on, or its end is what was said last. */
+interface RunningCards extends LiveCards {
+  /** Whether the run in this thread is active, or its final card was the last message printed. */
   has(thread: string | null): boolean;
 }
 
-function createRunningCards({ screen, layout, clock }: ScreenCardsOptions): RunningCards {
+function createRunningCards({ screen, layout, clock }: LiveCardsOptions): RunningCards {
   const running = new Map<string, { readonly thread: string | null; readonly draw: () => readonly string[] }>();
-  let ended: string | null | undefined;
-  let ticking: NodeJS.Timeout | undefined;
+  let lastEndedThread: string | null | undefined;
+  let ticker: NodeJS.Timeout | undefined;
 
   function tick(): void {
     for (const [id, { draw }] of running) screen.live(id, draw);
   }
 
   return {
-    has: (thread) => thread === ended || [...running.values()].some((one) => one.thread === thread),
-    shows({ id, thread, rendered: { message, data }, isEdit }) {
-      if (isEdit && isUnderWay(data)) {
+    has: (thread) => thread === lastEndedThread || [...running.values()].some((one) => one.thread === thread),
+    tryShow({ id, thread, rendered: { message, data }, isEdit }) {
+      if (isEdit && isInProgress(data)) {
         const draw = (): readonly string[] => {
           const window = layout();
           const width = Math.min(window.width, LIVE_WIDTH);
-          return ['', ...renderMessage(asOf(message, clock.nowMs()), { ...window, width })];
+          return ['', ...renderMessage(withElapsedTimes(message, clock.nowMs()), { ...window, width })];
         };
         running.set(id, { thread, draw });
-        ticking ??= setInterval(tick, TICK_MS).unref();
+        ticker ??= setInterval(tick, TICK_MS).unref();
         screen.live(id, draw);
         return true;
       }
-      ended = undefined;
+      lastEndedThread = undefined;
       if (!running.delete(id)) return false;
       if (running.size === 0) {
-        clearInterval(ticking);
-        ticking = undefined;
+        clearInterval(ticker);
+        ticker = undefined;
       }
       screen.print(renderCard(message, null, layout()), id);
-      ended = thread;
+      lastEndedThread = thread;
       return true;
     },
   };
 }
 
-/** Its spans that go on, as long as they are now. */
-function asOf(message: Message, now: number): Message {
+/** Returns the message with its elapsed-time parts updated to `now`. */
+function withElapsedTimes(message: Message, now: number): Message {
   const blocks = message.blocks.map((block) => {
     if (block.kind !== 'text') return block;
     const parts = block.parts.map((part) =>
-      part.kind === 'plain' && part.since !== undefined ? { ...part, text: describeSoFar(now - part.since) } : part,
+      part.kind === 'plain' && part.since !== undefined ? { ...part, text: formatElapsed(now - part.since) } : part,
     );
     return { ...block, parts };
   });
   return { ...message, blocks };
 }
 
-function isUnderWay(data: Data | null): boolean {
+function isInProgress(data: JsonOutput | null): boolean {
   return data?.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
 }

@@ -1,28 +1,28 @@
 /**
- * Writing to the terminal or pipe. Owns that a reader who left ends nothing; answers that could not be written for another reason, such
- * as a full disk, are remembered. What can be drawn twice is the screen's.
+ * Writes to a terminal or pipe. A closed pipe is ignored, while other write errors, such as a full disk, are remembered
+ * for the exit code. Redrawing is delegated to `Screen`.
  */
 import type { Writable } from 'node:stream';
 import type { Output } from './chat.ts';
-import { createScreen, type Screen, type TypedLine } from './screen.ts';
+import { createScreen, type Screen, type InputLine } from './screen.ts';
 
 export interface TerminalOutput extends Output {
   readonly screen?: Screen;
-  /** The line that a person types, which stays below what is said; null while nobody does. */
-  typing(line: TypedLine | null): void;
-  /** Why answers were lost, such as `ENOSPC`; null when none was, or when the reader left by himself. */
+  /** Sets the input line, which is kept below the output. Pass null when no prompt is shown. */
+  typing(line: InputLine | null): void;
+  /** Returns the first write error, such as `ENOSPC`. Returns null if there was none or the reader closed the pipe. */
   failure(): string | null;
 }
 
-/** `isScreen`: a terminal that can move its cursor. */
+/** `isScreen` is true for a terminal that supports cursor movement. */
 export function createOutput(stream: Writable, isScreen: boolean): TerminalOutput {
   let failed: string | null = null;
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // The reader has gone (EPIPE). What is under way is on record.
+    // A closed pipe (EPIPE) is not a failure. Work in progress is still recorded in the database.
     if (error.code !== 'EPIPE' && error.code !== 'ERR_STREAM_DESTROYED') failed ??= error.code ?? error.message;
   });
   const failure = (): string | null => failed;
-  if (!isScreen) return { ...createLines(stream), failure };
+  if (!isScreen) return { ...createLineOutput(stream), failure };
   const screen = createScreen(stream);
   return {
     screen,
@@ -33,18 +33,18 @@ export function createOutput(stream: Writable, isScreen: boolean): TerminalOutpu
   };
 }
 
-/** One line after the other, also for a person at a terminal that can't move its cursor. */
-function createLines(stream: Writable): Pick<TerminalOutput, 'print' | 'progress' | 'typing'> {
-  let typed: TypedLine | null = null;
+/** Append-only output for pipes and for terminals without cursor movement. */
+function createLineOutput(stream: Writable): Pick<TerminalOutput, 'print' | 'progress' | 'typing'> {
+  let inputLine: InputLine | null = null;
   const print = (text: string): void => {
-    stream.write(`${typed === null ? '' : '\n'}${text}\n`);
-    typed?.draw();
+    stream.write(`${inputLine === null ? '' : '\n'}${text}\n`);
+    inputLine?.draw();
   };
   return {
     print,
     progress: print,
     typing(line) {
-      typed = line;
+      inputLine = line;
       line?.draw();
     },
   };

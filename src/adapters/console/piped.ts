@@ -1,19 +1,19 @@
 /**
- * Standard input that is not a terminal: read to the end, one line at a time; the next line starts when the one before is
- * complete. Owns the splitting into lines. A line far above what a command may have is cut, and the parser refuses it.
+ * Reads commands from non-interactive standard input, one line at a time. Each line starts after the previous one has
+ * completed. A line far above the command length limit is truncated, and the parser then rejects it.
  */
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { ConsoleSession } from './session.ts';
 
-const MOST_KEPT = 65_536;
+const MAX_BUFFERED_CHARS = 65_536;
 
 export async function runPiped(input: Readable, session: ConsoleSession, stop: AbortSignal): Promise<void> {
-  // Whoever asked the process to end doesn't wait for the other end of the pipe.
+  // On shutdown, do not wait for the writer to close the pipe.
   stop.addEventListener('abort', () => input.destroy(), { once: true });
   await session.settle(stop);
   try {
-    for await (const line of linesOf(input)) {
+    for await (const line of readInputLines(input)) {
       if (stop.aborted) return;
       await session.line(line, stop);
     }
@@ -23,19 +23,19 @@ export async function runPiped(input: Readable, session: ConsoleSession, stop: A
   await session.settle(stop);
 }
 
-/** Split at line feeds alone; a carriage return before one belongs to it. */
-export async function* linesOf(input: Readable): AsyncGenerator<string> {
+/** Yields the lines of the input. Splits only at LF, and strips a CR that precedes it. */
+export async function* readInputLines(input: Readable): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const chunk of input as AsyncIterable<Buffer>) {
     const pieces = (rest + decoder.write(chunk)).split('\n');
-    rest = (pieces.pop() ?? '').slice(0, MOST_KEPT);
-    for (const piece of pieces) yield withoutReturn(piece);
+    rest = (pieces.pop() ?? '').slice(0, MAX_BUFFERED_CHARS);
+    for (const piece of pieces) yield stripCarriageReturn(piece);
   }
   rest += decoder.end();
-  if (rest !== '') yield withoutReturn(rest);
+  if (rest !== '') yield stripCarriageReturn(rest);
 }
 
-function withoutReturn(line: string): string {
+function stripCarriageReturn(line: string): string {
   return line.endsWith('\r') ? line.slice(0, -1) : line;
 }

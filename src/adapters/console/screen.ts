@@ -1,132 +1,146 @@
 /**
- * The lower end of a terminal. What was said for good goes up into the history; below it stands what still changes, drawn anew in its
- * place, and below that the line that a person types. Never goes above what it drew itself: what was on the screen before stays whole.
+ * Manages the bottom of a terminal. Final output scrolls up into the scrollback. Below it is the live area, which is
+ * redrawn in place, and below that the input line. The cursor never moves above rows that this module drew, so earlier
+ * terminal content is preserved.
  */
 import type { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
-import { widthOf } from '../../chat/columns.ts';
+import { displayWidth } from '../../chat/columns.ts';
 
-/** The line that a person types: the last one, always. */
-export interface TypedLine {
-  /** Rows of it above the one with the cursor. */
+/** The user's input line, which is always the last line on the screen. */
+export interface InputLine {
+  /** Number of rows of the wrapped input above the cursor's row. */
   rowsAbove(): number;
-  /** Draws it anew where the cursor is, at the beginning of an empty row. */
+  /** Redraws the input line. The cursor must be at the start of an empty row. */
   draw(): void;
 }
 
 type Draw = () => readonly string[];
 
 export interface Screen {
-  /** Goes into the history, in place of the progress line, and of that card where it stood here until now. */
+  /** Prints to the scrollback. Removes the progress line and, if `card` is given, that card from the live area. */
   print(text: string, card?: string): void;
-  /** A line that stands until something else is said. */
+  /** Shows a line that the next output replaces. */
   progress(text: string): void;
-  /** Goes into the history with what is said or typed next, unless that is said in place of this card. */
+  /**
+   * Shows a card in the live area and moves it to the scrollback on the next output or input, unless that output
+   * replaces the same card.
+   */
   hold(card: string, text: string): void;
-  /** A card that still changes, as it is now. */
+  /** Adds or updates a card that is redrawn in place. */
   live(card: string, draw: Draw): void;
-  /** Null when nobody types any more: what was typed last is taken away. */
-  typing(line: TypedLine | null): void;
-  /** Takes away what still changes, before something else breaks the line; `draw` puts it back. */
-  lift(): void;
+  /** Sets the input line. Null erases it. */
+  typing(line: InputLine | null): void;
+  /** Erases the live area before other code moves the cursor to a new row. `draw` restores it. */
+  hideLiveArea(): void;
   draw(): void;
 }
 
-type Window = Writable & { readonly columns?: number; readonly rows?: number };
+type TerminalStream = Writable & { readonly columns?: number; readonly rows?: number };
 
-interface Drawn {
+interface DrawnArea {
   readonly rows: number;
   readonly widest: number;
 }
 
-const NOTHING: Drawn = { rows: 0, widest: 0 };
+const EMPTY_AREA: DrawnArea = { rows: 0, widest: 0 };
 const CLEAR_BELOW = '\r\u001b[J';
-/** So that a sign which the terminal draws wider than counted takes no row of its own. */
+/** Disables auto-wrap, so that a character that the terminal draws wider than we measured does not add a row. */
 const NO_WRAP = '\u001b[?7l';
 const WRAP = '\u001b[?7h';
-const FEWEST_ROWS = 3;
+const MIN_ROWS = 3;
 
-export function createScreen(stream: Window): Screen {
+export function createScreen(stream: TerminalStream): Screen {
   const cards = new Map<string, Draw>();
   let held: { readonly card: string; readonly text: string } | null = null;
   let progress: string | null = null;
-  let typed: TypedLine | null = null;
-  let drawn = NOTHING;
+  let inputLine: InputLine | null = null;
+  let drawn = EMPTY_AREA;
 
-  /** Narrower than its lines, a window breaks them or cuts them: how many rows they take is not known, so they stay as they are. */
+  /**
+   * False if the window has become narrower than the drawn lines. The terminal then wraps or truncates them, so their
+   * row count is unknown and they are left in place.
+   */
   function canBeCleared(): boolean {
     return (stream.columns ?? Infinity) >= drawn.widest;
   }
 
-  /** Back to the row where the changing part begins, and everything from there on away. */
-  function clear(): string {
-    const up = (canBeCleared() ? drawn.rows : 0) + (typed?.rowsAbove() ?? 0);
+  /** Returns the escape sequence that moves to the start of the live area and erases everything below. */
+  function buildClearSequence(): string {
+    const up = (canBeCleared() ? drawn.rows : 0) + (inputLine?.rowsAbove() ?? 0);
     return (up > 0 ? `\u001b[${up}A` : '') + CLEAR_BELOW;
   }
 
-  function redraw(history: string | null, lines: readonly string[], next = typed): void {
+  function redraw(scrollback: string | null, lines: readonly string[], next = inputLine): void {
     stream.cork();
-    stream.write(clear() + (history === null ? '' : `${history}\n`));
+    stream.write(buildClearSequence() + (scrollback === null ? '' : `${scrollback}\n`));
     if (lines.length > 0) stream.write(`${NO_WRAP}${lines.join('\n')}${WRAP}\n`);
-    drawn = { rows: lines.length, widest: Math.max(0, ...lines.map(columnsOf)) };
-    typed = next;
-    typed?.draw();
+    drawn = { rows: lines.length, widest: Math.max(0, ...lines.map(measureColumns)) };
+    inputLine = next;
+    inputLine?.draw();
     stream.uncork();
   }
 
-  /** What was held, for the history; null when it was nothing, when that card is replaced, or when it stands there for good already. */
-  function letGo(replaced?: string): string | null {
+  /**
+   * Releases the held card and returns its text for the scrollback. Returns null if no card is held, the card is being
+   * replaced, or it could not be erased and is therefore still visible.
+   */
+  function releaseHeldCard(replaced?: string): string | null {
     const text = held === null || held.card === replaced || !canBeCleared() ? null : held.text;
     held = null;
     return text;
   }
 
-  function changing(): readonly string[] {
+  function renderLiveArea(): readonly string[] {
     const lines = [
       ...(held === null ? [] : held.text.split('\n')),
       ...(progress === null ? [] : progress.split('\n')),
       ...[...cards.values()].flatMap((draw) => draw()),
     ];
-    const room = Math.max(FEWEST_ROWS, (stream.rows ?? 24) - (typed?.rowsAbove() ?? 0) - 2);
-    if (lines.length <= room) return lines;
-    // The last line of a card has its buttons.
-    return [...lines.slice(0, room - 2), `┊ … ${lines.length - room + 1} more lines`, ...lines.slice(-1)];
+    const availableRows = Math.max(MIN_ROWS, (stream.rows ?? 24) - (inputLine?.rowsAbove() ?? 0) - 2);
+    if (lines.length <= availableRows) return lines;
+    // Keep the last line, which holds the card's buttons.
+    return [
+      ...lines.slice(0, availableRows - 2),
+      `┊ … ${lines.length - availableRows + 1} more lines`,
+      ...lines.slice(-1),
+    ];
   }
 
   return {
     print(text, card) {
       progress = null;
       if (card !== undefined) cards.delete(card);
-      const before = letGo(card);
-      redraw(before === null ? text : `${before}\n${text}`, changing());
+      const before = releaseHeldCard(card);
+      redraw(before === null ? text : `${before}\n${text}`, renderLiveArea());
     },
     progress(text) {
       progress = text;
-      redraw(letGo(), changing());
+      redraw(releaseHeldCard(), renderLiveArea());
     },
     hold(card, text) {
       progress = null;
-      const before = letGo(card);
+      const before = releaseHeldCard(card);
       held = { card, text };
-      redraw(before, changing());
+      redraw(before, renderLiveArea());
     },
     live(card, draw) {
       if (!cards.has(card)) progress = null;
       cards.set(card, draw);
-      redraw(letGo(), changing());
+      redraw(releaseHeldCard(), renderLiveArea());
     },
     typing(line) {
-      redraw(null, changing(), line);
+      redraw(null, renderLiveArea(), line);
     },
-    lift() {
-      if (drawn.rows > 0) redraw(letGo(), []);
+    hideLiveArea() {
+      if (drawn.rows > 0) redraw(releaseHeldCard(), []);
     },
     draw() {
-      redraw(null, changing());
+      redraw(null, renderLiveArea());
     },
   };
 }
 
-function columnsOf(line: string): number {
-  return widthOf(stripVTControlCharacters(line));
+function measureColumns(line: string): number {
+  return displayWidth(stripVTControlCharacters(line));
 }

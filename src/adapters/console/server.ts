@@ -1,7 +1,9 @@
 /**
- * The service's side of the consoles that attach to it: a chat like the others, in which each console is a channel of its own. Owns who
- * may come in, and who that is: the owner of a file that the console makes beside the socket, since Node.js can't ask a socket for its
- * peer. A console that has left is one that nobody looks at: what is said there is said.
+ * The server for consoles that attach to the running service. It is a chat adapter in which each console is a separate
+ * channel.
+ *
+ * Node.js cannot read a socket's peer credentials, so a client is identified by the owner of a file that it creates
+ * next to the socket. Messages to a disconnected console are dropped and reported as delivered.
  */
 import { chmodSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
@@ -10,176 +12,189 @@ import type { HandleInbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Ids, Log } from '../../ports/system.ts';
-import { TYPED_FAULTS } from '../../messages/cli/terminal.ts';
-import { withFiles } from './files.ts';
-import { listenTo, meetingPlace, say, type FromConsole, type Handled, FROM_CONSOLE } from './wire.ts';
+import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/terminal.ts';
+import { saveAttachments } from './files.ts';
+import {
+  readFrames,
+  getConsoleSocketPaths,
+  sendFrame,
+  type ConsoleFrame,
+  type CommandOutcome,
+  CONSOLE_FRAME,
+} from './wire.ts';
 
-/** What the consoles use of the running Lockstep. */
-export interface Host {
+/** The parts of the running service that attached consoles use. */
+export interface ConsoleHost {
   readonly handle: HandleInbound;
-  /** The run once nobody works on it here. */
+  /** Resolves with the run once this process has stopped executing it. */
   settled(run: RunId): Promise<Run | null>;
   findRun(run: RunId): Promise<Run | null>;
-  /** The cards of consoles are out. */
-  cardsOut(): Promise<void>;
+  /** Resolves when all pending console cards have been delivered. */
+  outboxIdle(): Promise<void>;
   clusterNames(): readonly string[];
 }
 
-export interface ReceptionOptions {
+export interface ConsoleServerOptions {
   readonly dataDir: string;
   readonly version: string;
-  /** Whose process this is. */
+  /** The OS user that the service runs as. */
   readonly osUser: string;
   readonly ids: Ids;
   readonly log: Log;
 }
 
-export interface Reception extends ChatPort {
-  /** From now on consoles can attach. Where the file system takes no socket, the log says so and none can. */
-  open(host: Host): void;
-  /** Nobody comes in any more, and nothing new is taken. */
-  ends(): void;
-  /** Everybody is sent away. */
+export interface ConsoleServer extends ChatPort {
+  /** Starts accepting consoles. If the socket cannot be created, logs a warning and the service runs without them. */
+  open(host: ConsoleHost): void;
+  /** Stops accepting connections and rejects new commands. */
+  stopAccepting(): void;
+  /** Disconnects all consoles. */
   close(): void;
 }
 
-interface Visitor {
+interface ConsoleClient {
   readonly socket: Socket;
   readonly channel: string;
   readonly osUser: string;
   readonly runs: Set<RunId>;
-  /** What is being answered, until the person no longer waits for it. */
+  /** Commands in progress, by request ID. A controller is aborted when the user stops waiting. */
   readonly waiting: Map<number, AbortController>;
 }
 
-/** Of a socket (macOS; Linux takes four more). Node.js cuts a longer one off and says nothing. */
-const LONGEST_PATH = 103;
-/** In characters: a line of the console is at most 65,536, and JSON may write each with six. */
-const MOST_TYPED = 512 * 1024;
+/** Maximum socket path length in bytes on macOS (Linux allows four more). Node.js silently truncates a longer path. */
+const MAX_SOCKET_PATH_BYTES = 103;
+/** In characters. A console line has at most 65,536, and JSON escaping can expand each to six. */
+const MAX_FRAME_CHARS = 512 * 1024;
 
-export function createReception(options: ReceptionOptions): Reception {
+export function createConsoleServer(options: ConsoleServerOptions): ConsoleServer {
   const { dataDir, log, ids } = options;
-  const visitors = new Map<string, Visitor>();
+  const clients = new Map<string, ConsoleClient>();
   const sockets = new Set<Socket>();
   let server: Server | null = null;
-  let isEnding = false;
+  let isShuttingDown = false;
 
-  function show(kind: 'post' | 'edit', address: Address, id: string, { message, data, files }: Rendered): Delivery {
-    const visitor = visitors.get(address.channel);
-    if (visitor !== undefined) {
+  function deliver(
+    kind: 'post' | 'edit',
+    address: Address,
+    id: string,
+    { message, data, files }: RenderedMessage,
+  ): DeliveryResult {
+    const client = clients.get(address.channel);
+    if (client !== undefined) {
       const { user, thread } = address;
-      const whole = withFiles(message, files ?? [], join(dataDir, 'exports'));
-      say(visitor.socket, { kind, id, user, thread, message: whole, data });
+      const withAttachments = saveAttachments(message, files ?? [], join(dataDir, 'exports'));
+      sendFrame(client.socket, { kind, id, user, thread, message: withAttachments, data });
     }
     return { kind: 'delivered', externalId: id };
   }
 
-  function receive(host: Host, socket: Socket): void {
+  function acceptConnection(host: ConsoleHost, socket: Socket): void {
     const proof = ids.messageId();
-    let visitor: Visitor | null = null;
+    let client: ConsoleClient | null = null;
     sockets.add(socket);
-    // The person has gone; what is under way goes on.
+    // A socket error means that the client has disconnected. Its work in progress continues.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       sockets.delete(socket);
-      if (visitor === null) return;
-      visitors.delete(visitor.channel);
-      for (const waiting of visitor.waiting.values()) waiting.abort();
-      log.info('a console has left', { osUser: visitor.osUser });
+      if (client === null) return;
+      clients.delete(client.channel);
+      for (const waiting of client.waiting.values()) waiting.abort();
+      log.info('a console has left', { osUser: client.osUser });
     });
-    say(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
-    listenTo(socket, MOST_TYPED, (value) => {
-      const frame = FROM_CONSOLE.safeParse(value).data ?? null;
-      if (frame === null || (frame.kind === 'here') !== (visitor === null)) {
+    sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
+    readFrames(socket, MAX_FRAME_CHARS, (value) => {
+      const frame = CONSOLE_FRAME.safeParse(value).data ?? null;
+      if (frame === null || (frame.kind === 'here') !== (client === null)) {
         socket.destroy();
-      } else if (visitor === null) {
-        visitor = welcome(host, socket, proof);
+      } else if (client === null) {
+        client = registerClient(host, socket, proof);
       } else {
-        void answer(host, visitor, frame);
+        void handleFrame(host, client, frame);
       }
     });
   }
 
-  function welcome(host: Host, socket: Socket, proof: string): Visitor {
-    const osUser = ownerOf(join(meetingPlace(dataDir).directory, proof), options.osUser);
-    const visitor = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
-    visitors.set(visitor.channel, visitor);
+  function registerClient(host: ConsoleHost, socket: Socket, proof: string): ConsoleClient {
+    const osUser = consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
+    const client = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
+    clients.set(client.channel, client);
     log.info('a console has attached', { osUser });
-    say(socket, { kind: 'welcome', osUser, clusters: host.clusterNames() });
-    return visitor;
+    sendFrame(socket, { kind: 'welcome', osUser, clusters: host.clusterNames() });
+    return client;
   }
 
-  async function answer(host: Host, visitor: Visitor, frame: FromConsole): Promise<void> {
+  async function handleFrame(host: ConsoleHost, client: ConsoleClient, frame: ConsoleFrame): Promise<void> {
     try {
-      if (frame.kind === 'detached') visitor.waiting.get(frame.ask)?.abort();
+      if (frame.kind === 'detached') client.waiting.get(frame.ask)?.abort();
       if (frame.kind === 'typed') {
-        const outcome = await take(host, visitor, frame);
-        say(visitor.socket, { kind: 'handled', ask: frame.ask, outcome });
+        const outcome = await handleInput(host, client, frame);
+        sendFrame(client.socket, { kind: 'handled', ask: frame.ask, outcome });
       }
       if (frame.kind === 'settle') {
-        if (frame.what === 'cards') await host.cardsOut();
+        if (frame.what === 'cards') await host.outboxIdle();
         const find = (run: RunId) => (frame.what === 'runs' ? host.settled(run) : host.findRun(run));
-        const runs = frame.what === 'cards' ? [] : await Promise.all([...visitor.runs].map(find));
+        const runs = frame.what === 'cards' ? [] : await Promise.all([...client.runs].map(find));
         const states = runs.flatMap((run) => (run === null ? [] : [run.state]));
-        say(visitor.socket, { kind: 'settled', ask: frame.ask, states });
+        sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states });
       }
     } catch (cause) {
       log.error('a console could not be answered', {}, cause);
-      visitor.socket.destroy();
+      client.socket.destroy();
     }
   }
 
-  async function take(
-    host: Host,
-    visitor: Visitor,
-    { ask, name, body }: Extract<FromConsole, { kind: 'typed' }>,
-  ): Promise<Handled> {
-    const address: Address = { platform: 'console', channel: visitor.channel, user: null, thread: null };
-    if (isEnding) {
-      const message = problemMessage(ENDING);
-      show('post', address, ids.messageId(), { message, data: problemData(ENDING) });
+  async function handleInput(
+    host: ConsoleHost,
+    client: ConsoleClient,
+    { ask, name, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
+  ): Promise<CommandOutcome> {
+    const address: Address = { platform: 'console', channel: client.channel, user: null, thread: null };
+    if (isShuttingDown) {
+      const message = problemMessage(SHUTTING_DOWN);
+      deliver('post', address, ids.messageId(), { message, data: problemData(SHUTTING_DOWN) });
       return { kind: 'handled', runs: [], background: true };
     }
     const detached = new AbortController();
-    visitor.waiting.set(ask, detached);
+    client.waiting.set(ask, detached);
     const outcome = await host.handle({
       deliveryId: ids.messageId(),
-      person: { platform: 'console', id: name, displayName: name, groups: [], osUser: visitor.osUser },
+      person: { platform: 'console', id: name, displayName: name, groups: [], osUser: client.osUser },
       address,
       body,
       detached: detached.signal,
     });
-    visitor.waiting.delete(ask);
-    for (const run of outcome.runs) visitor.runs.add(run);
+    client.waiting.delete(ask);
+    for (const run of outcome.runs) client.runs.add(run);
     return outcome;
   }
 
   return {
     platform: 'console',
     hasFreeEdits: true,
-    post: (address, rendered, nonce) => Promise.resolve(show('post', address, nonce, rendered)),
-    edit: (address, id, rendered) => Promise.resolve(show('edit', address, id, rendered)),
+    post: (address, rendered, nonce) => Promise.resolve(deliver('post', address, nonce, rendered)),
+    edit: (address, id, rendered) => Promise.resolve(deliver('edit', address, id, rendered)),
     open(host) {
-      const { directory, socket } = meetingPlace(dataDir);
-      const cannot = (cause: unknown): void =>
+      const { directory, socket } = getConsoleSocketPaths(dataDir);
+      const warnUnavailable = (cause: unknown): void =>
         log.warn('no console can attach to this service', { socket, reason: String(cause) });
       try {
-        if (Buffer.byteLength(socket) > LONGEST_PATH) throw new Error(`its path is longer than ${LONGEST_PATH} bytes`);
+        if (Buffer.byteLength(socket) > MAX_SOCKET_PATH_BYTES)
+          throw new Error(`its path is longer than ${MAX_SOCKET_PATH_BYTES} bytes`);
         mkdirSync(directory, { recursive: true, mode: 0o700 });
         chmodSync(directory, 0o700);
-        // Whoever has the data directory is alone in it: a socket that stands here was left by a process that is gone.
+        // Only one process can hold the data directory, so an existing socket was left behind by a dead process.
         rmSync(socket, { force: true });
-        server = createServer((visitor) => receive(host, visitor));
-        server.on('error', cannot);
+        server = createServer((client) => acceptConnection(host, client));
+        server.on('error', warnUnavailable);
         server.listen(socket, () => chmodSync(socket, 0o600));
       } catch (cause) {
-        cannot(cause);
+        warnUnavailable(cause);
       }
     },
-    ends() {
-      isEnding = true;
+    stopAccepting() {
+      isShuttingDown = true;
       server?.close();
     },
     close() {
@@ -188,17 +203,21 @@ export function createReception(options: ReceptionOptions): Reception {
   };
 }
 
-const ENDING = { code: 'ending', ...TYPED_FAULTS.ending() } as const;
+const SHUTTING_DOWN = { code: 'ending', ...CONSOLE_INPUT_ERRORS.shuttingDown() } as const;
 
-/** Nobody but root can give a file to somebody else. */
-function ownerOf(path: string, own: string): string {
+/**
+ * Returns the owner of the proof file and deletes the file. The owner can be trusted because only root can create a
+ * file for another user.
+ */
+function consumeProofFile(path: string, serviceUser: string): string {
   try {
     const { uid } = lstatSync(path);
     rmSync(path, { force: true });
-    if (uid === process.getuid?.()) return own;
+    if (uid === process.getuid?.()) return serviceUser;
     return uid === 0 ? 'root' : `uid ${uid}`;
   } catch {
-    // A full disk takes no file, and that is when somebody has to come in.
+    // Admit the client anyway: the proof file cannot be created on a full disk, which is exactly when an operator needs
+    // access.
     return 'unknown';
   }
 }

@@ -1,6 +1,7 @@
 /**
- * A console session: lines in, commands and presses out, as one person at a time. Owns `/as`, the numbers that press buttons, and
- * when a line is complete: its answer is out, the outbox is empty, and no run of this process is being worked on.
+ * A console session, which turns input lines into commands and button clicks for one user at a time. It handles `/as`
+ * and button numbers. A line is complete when its reply has been sent, the outbox is empty and, with `waitsForRuns`, no
+ * run is executing.
  */
 import type { HandleInbound, Inbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
@@ -9,16 +10,16 @@ import type { Person } from '../../domain/policy/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
-import { TYPED_FAULTS } from '../../messages/cli/terminal.ts';
+import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
-import { orStopped } from '../../ports/abortable.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
 
-/** What the composition root offers of the running Lockstep. */
+/** The parts of a running Lockstep that a session uses. */
 export interface ConsoleBackend {
   readonly handle: HandleInbound;
-  /** Cards that are due are out. */
+  /** Resolves when all pending cards have been delivered. */
   outboxIdle(): Promise<void>;
-  /** No run is being worked on in this process. */
+  /** Resolves when this process is not executing any run. */
   runsIdle(): Promise<void>;
 }
 
@@ -26,34 +27,39 @@ export interface SessionOptions {
   readonly backend: ConsoleBackend;
   readonly chat: ConsoleChat;
   readonly ids: Ids;
-  /** Who types, until `/as` says otherwise. */
+  /** The initial user name, which `/as` can change. */
   readonly name: string;
   readonly osUser: string;
-  /** A line is complete only when no run is being worked on: for pipes. A person at a terminal goes on typing. */
+  /**
+   * Whether a line completes only once no run is executing. Set for piped input; an interactive user can keep typing
+   * during a run.
+   */
   readonly waitsForRuns: boolean;
 }
 
 export interface ConsoleSession {
   readonly name: string;
-  /** Resolves when the line is complete. `detached` ends the waiting, not the work. */
+  /**
+   * Handles one input line and resolves when it is complete. `detached` stops the wait but does not cancel the work.
+   */
   line(text: string, detached: AbortSignal): Promise<void>;
-  /** Resolves when nothing is under way any more. */
+  /** Resolves when no work is in progress. */
   settle(detached: AbortSignal): Promise<void>;
-  /** Runs whose end decides over the exit code. */
+  /** The runs whose outcome determines the exit code. */
   readonly runs: ReadonlySet<RunId>;
-  /** A throw reached the boundary. */
+  /** Whether any command failed with an unexpected exception. */
   readonly threw: boolean;
 }
 
 export const CONSOLE_ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
-/** What decoders put in place of bytes that are no UTF-8: what was meant is lost. */
-const NO_TEXT = '\ufffd';
+/** The replacement character, which decoders substitute for invalid UTF-8. The original input cannot be recovered. */
+const REPLACEMENT_CHARACTER = '\ufffd';
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const AS = /^\/as(?:\s+(.*))?$/;
 const NUMBER = /^[+-]?[0-9]+$/;
 const BUTTON = /^[1-9][0-9]{0,2}$/;
-/** A button that asks for words takes them from the rest of the line. */
-const BUTTON_WITH_WORDS = /^([1-9][0-9]{0,2})\s+(\S.*)$/s;
+/** Matches a button number followed by text, for buttons that prompt for text. */
+const BUTTON_WITH_TEXT = /^([1-9][0-9]{0,2})\s+(\S.*)$/s;
 
 export function createSession(options: SessionOptions): ConsoleSession {
   const { backend, chat, ids } = options;
@@ -62,24 +68,24 @@ export function createSession(options: SessionOptions): ConsoleSession {
   let threw = false;
 
   const settle = async (detached: AbortSignal): Promise<void> => {
-    if (options.waitsForRuns) await orStopped(backend.runsIdle(), detached);
-    await orStopped(backend.outboxIdle(), detached);
+    if (options.waitsForRuns) await raceWithAbort(backend.runsIdle(), detached);
+    await raceWithAbort(backend.outboxIdle(), detached);
   };
 
-  const answer = async (problem: Problem): Promise<void> => {
+  const postProblem = async (problem: Problem): Promise<void> => {
     const rendered = { message: problemMessage(problem), data: problemData(problem) };
     await chat.post(CONSOLE_ADDRESS, rendered, ids.messageId());
   };
 
-  const become = async (wanted: string): Promise<void> => {
-    if (isPersonName(wanted)) name = wanted;
-    else await answer(badName());
+  const switchUser = async (newName: string): Promise<void> => {
+    if (isPersonName(newName)) name = newName;
+    else await postProblem(invalidNameProblem());
   };
 
   const send = async (body: Inbound['body'], detached: AbortSignal): Promise<void> => {
     const outcome = await backend.handle({
       deliveryId: ids.messageId(),
-      person: personOf(name, options.osUser),
+      person: toPerson(name, options.osUser),
       address: CONSOLE_ADDRESS,
       body,
       detached,
@@ -99,23 +105,26 @@ export function createSession(options: SessionOptions): ConsoleSession {
     runs,
     settle,
     async line(text, detached) {
-      const typed = text.trim();
-      if (typed === '') return;
-      if (typed.includes(NO_TEXT)) return answer(noText());
-      const as = AS.exec(typed);
-      if (as !== null) return become(as[1]?.trim() ?? '');
-      const asked = askedButton(chat, typed);
-      if (asked !== null) return send({ kind: 'press', ...asked }, detached);
-      if (!NUMBER.test(typed)) return send({ kind: 'line', text: typed }, detached);
-      const button = BUTTON.test(typed) ? chat.button(Number(typed)) : null;
-      if (button === null) return answer(noButton(typed));
+      const input = text.trim();
+      if (input === '') return;
+      if (input.includes(REPLACEMENT_CHARACTER)) return postProblem(invalidEncodingProblem());
+      const as = AS.exec(input);
+      if (as !== null) return switchUser(as[1]?.trim() ?? '');
+      const clickWithText = parseButtonWithText(chat, input);
+      if (clickWithText !== null) return send({ kind: 'press', ...clickWithText }, detached);
+      if (!NUMBER.test(input)) return send({ kind: 'line', text: input }, detached);
+      const button = BUTTON.test(input) ? chat.button(Number(input)) : null;
+      if (button === null) return postProblem(unknownButtonProblem(input));
       await send({ kind: 'press', token: button.token }, detached);
     },
   };
 }
 
-function askedButton(chat: ConsoleChat, typed: string): { readonly token: string; readonly text: string } | null {
-  const [, number, text] = BUTTON_WITH_WORDS.exec(typed) ?? [];
+function parseButtonWithText(
+  chat: ConsoleChat,
+  input: string,
+): { readonly token: string; readonly text: string } | null {
+  const [, number, text] = BUTTON_WITH_TEXT.exec(input) ?? [];
   const button = number === undefined ? null : chat.button(Number(number));
   if (button?.ask === undefined || text === undefined) return null;
   return { token: button.token, text };
@@ -125,18 +134,18 @@ export function isPersonName(name: string): boolean {
   return NAME.test(name);
 }
 
-function personOf(name: string, osUser: string): Person {
+function toPerson(name: string, osUser: string): Person {
   return { platform: 'console', id: name, displayName: name, groups: [], osUser };
 }
 
-function badName(): Problem {
-  return { code: 'bad-argument', ...TYPED_FAULTS.name() };
+function invalidNameProblem(): Problem {
+  return { code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.name() };
 }
 
-function noText(): Problem {
-  return { code: 'control-characters', ...TYPED_FAULTS.bytes() };
+function invalidEncodingProblem(): Problem {
+  return { code: 'control-characters', ...CONSOLE_INPUT_ERRORS.bytes() };
 }
 
-function noButton(typed: string): Problem {
-  return { code: 'bad-argument', ...TYPED_FAULTS.button(typed.slice(0, 20)) };
+function unknownButtonProblem(input: string): Problem {
+  return { code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.button(input.slice(0, 20)) };
 }

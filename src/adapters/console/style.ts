@@ -1,4 +1,6 @@
-/** Colour and weight for a terminal, or none: the same words either way. Nothing is said by colour alone. */
+/**
+ * Terminal styles, with and without color. Both produce the same text, and no information is conveyed by color alone.
+ */
 import type { Tone } from '../../chat/message.ts';
 
 export interface Style {
@@ -17,7 +19,7 @@ export const PLAIN: Style = {
   toned: (_tone, text) => text,
 };
 
-export const COLOURED: Style = {
+export const COLORED: Style = {
   strong: (text) => sgr('1', text),
   mono: (text) => sgr('36', text),
   faint: (text) => sgr('2', text),

@@ -1,35 +1,36 @@
 /**
- * A table in a terminal: columns aligned, cells wrapped when the whole is too wide. The widest column gives way first. Pure.
+ * Renders a table with aligned columns for a terminal. If the table is too wide, cells are wrapped and the widest
+ * column shrinks first.
  */
-import { padTo, widthOf } from '../../chat/columns.ts';
+import { padTo, displayWidth } from '../../chat/columns.ts';
 import { wrap } from './columns.ts';
 
 const GAP = 2;
-const NARROWEST = 8;
+const MIN_COLUMN_WIDTH = 8;
 
-/** Rows as lines, the heading first. Cells are visible text already. */
+/** Returns the table's lines, header first. The cells must already be escaped. */
 export function renderTable(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
   width: number,
 ): readonly string[] {
   const all = columns.some((column) => column !== '') ? [columns, ...rows] : rows;
-  const widths = fit(
-    columns.map((_, index) => Math.max(0, ...all.map((row) => widthOf(row[index] ?? '')))),
+  const widths = fitColumns(
+    columns.map((_, index) => Math.max(0, ...all.map((row) => displayWidth(row[index] ?? '')))),
     width,
   );
   return all.flatMap((row) => renderRow(row, widths));
 }
 
-function fit(natural: readonly number[], width: number): readonly number[] {
+function fitColumns(natural: readonly number[], width: number): readonly number[] {
   const widths = [...natural];
   const total = (): number => widths.reduce((sum, each) => sum + each, 0) + GAP * Math.max(0, widths.length - 1);
   while (total() > width) {
     const widest = widths.indexOf(Math.max(...widths));
-    const now = widths[widest] ?? 0;
-    if (now <= NARROWEST) break;
-    widths[widest] = Math.max(NARROWEST, now - (total() - width), secondWidest(widths, widest));
-    if (widths[widest] === now) widths[widest] = now - 1;
+    const current = widths[widest] ?? 0;
+    if (current <= MIN_COLUMN_WIDTH) break;
+    widths[widest] = Math.max(MIN_COLUMN_WIDTH, current - (total() - width), secondWidest(widths, widest));
+    if (widths[widest] === current) widths[widest] = current - 1;
   }
   return widths;
 }

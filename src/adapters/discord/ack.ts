@@ -1,6 +1,6 @@
 /**
- * The library's interactions behind the small faces that the rest of this folder uses: what was typed, chosen and written, and what can
- * be answered with the interaction's own token. Owns the translation of our payload for the library.
+ * Wraps discord.js interactions in the small interfaces that the rest of this adapter uses: reading command options and
+ * form fields, and responding with the interaction token. Also converts Lockstep's payloads to the discord.js format.
  */
 import {
   ApplicationCommandOptionType,
@@ -13,10 +13,10 @@ import {
   type ModalSubmitInteraction,
 } from 'discord.js';
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
-import type { Payload } from './render.ts';
-import type { Ack } from './replies.ts';
+import type { DiscordPayload } from './render.ts';
+import type { InteractionResponder } from './replies.ts';
 
-export type Answerable =
+export type RepliableInteraction =
   | ChatInputCommandInteraction
   | MessageContextMenuCommandInteraction
   | MessageComponentInteraction
@@ -24,16 +24,16 @@ export type Answerable =
 
 const EPHEMERAL = MessageFlags.Ephemeral;
 
-export function ackOf(interaction: Answerable): Ack {
+export function createResponder(interaction: RepliableInteraction): InteractionResponder {
   return {
-    editReply: async (payload) => (await interaction.editReply(forLibrary(payload))).id,
+    editReply: async (payload) => (await interaction.editReply(toReplyOptions(payload))).id,
     async followUp(payload, seenBy) {
-      const words = forLibrary(payload);
-      const sent = interaction.followUp(seenBy === 'person' ? { ...words, flags: EPHEMERAL } : words);
+      const options = toReplyOptions(payload);
+      const sent = interaction.followUp(seenBy === 'person' ? { ...options, flags: EPHEMERAL } : options);
       return (await sent).id;
     },
     async editMessage(id, payload) {
-      await interaction.webhook.editMessage(id, forLibrary(payload));
+      await interaction.webhook.editMessage(id, toReplyOptions(payload));
     },
     async deleteReply() {
       await interaction.deleteReply();
@@ -41,8 +41,8 @@ export function ackOf(interaction: Answerable): Ack {
   };
 }
 
-function forLibrary(
-  payload: Payload,
+function toReplyOptions(
+  payload: DiscordPayload,
 ): Pick<
   InteractionEditReplyOptions & { content: string },
   'content' | 'embeds' | 'components' | 'files' | 'allowedMentions'
@@ -56,8 +56,8 @@ function forLibrary(
   };
 }
 
-/** Options of the sub-command as the library read them. */
-export function givenOf(options: readonly CommandInteractionOption[]): Given {
+/** Converts the subcommand's options, as parsed by discord.js, to command arguments. */
+export function readCommandOptions(options: readonly CommandInteractionOption[]): Given {
   const [first] = options;
   const list = first?.type === ApplicationCommandOptionType.Subcommand ? (first.options ?? []) : options;
   return Object.fromEntries(
@@ -65,14 +65,14 @@ export function givenOf(options: readonly CommandInteractionOption[]): Given {
   );
 }
 
-type Fields = ReadonlyMap<string, string | readonly string[]>;
+type ModalFields = ReadonlyMap<string, string | readonly string[]>;
 
-/** What was written and chosen, by the field's id. */
-export function fieldsOf({ fields }: Pick<ModalSubmitInteraction, 'fields'>): Fields {
-  const read = new Map<string, string | readonly string[]>();
+/** Reads the text inputs and selections of a submitted modal, keyed by field ID. */
+export function readModalFields({ fields }: Pick<ModalSubmitInteraction, 'fields'>): ModalFields {
+  const values = new Map<string, string | readonly string[]>();
   for (const [id, field] of fields.fields) {
-    if ('value' in field && typeof field.value === 'string') read.set(id, field.value);
-    else if ('values' in field) read.set(id, [...field.values]);
+    if ('value' in field && typeof field.value === 'string') values.set(id, field.value);
+    else if ('values' in field) values.set(id, [...field.values]);
   }
-  return read;
+  return values;
 }

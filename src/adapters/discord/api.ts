@@ -1,7 +1,7 @@
 /**
- * The bot-token routes that Lockstep uses, each by name. Owns its own REST client: posting works before the gateway is up, while it is
- * down, and after it was closed. Webhook routes are never called here: a 401 on one would wipe the token, so those go through the
- * library's interaction methods.
+ * The Discord REST routes that Lockstep calls with the bot token. This module has its own REST client, so posting works
+ * whether or not the gateway is connected. Webhook routes go through the discord.js interaction methods instead,
+ * because a 401 on such a route would clear this client's token.
  */
 import {
   REST,
@@ -19,69 +19,75 @@ import {
   type RESTPatchAPIChannelMessageJSONBody,
   type RESTPostAPIChannelMessageJSONBody,
 } from 'discord.js';
-import { UPLOAD_MOST_MS, uploadLimitMs } from '../../chat/upload.ts';
-import type { FilePart } from '../../ports/chat.ts';
-import { THREAD } from './limits.ts';
+import { MAX_UPLOAD_TIMEOUT_MS, computeUploadTimeoutMs } from '../../chat/upload.ts';
+import type { FileAttachment } from '../../ports/chat.ts';
+import { THREAD_LIMITS } from './limits.ts';
 import type { CommandJson } from './registration.ts';
 
 export interface RestOptions {
-  /** Base URL; Discord's own when left out. */
+  /** Base URL of the API. Defaults to Discord's. */
   readonly api?: string;
   readonly version?: '10';
 }
 
-/** Rejects with the library's errors; `errors.ts` reads them. */
-export interface Api {
+/** Discord REST client. Methods reject with discord.js errors, which `errors.ts` classifies. */
+export interface DiscordApi {
   createMessage(
     channel: string,
     body: RESTPostAPIChannelMessageJSONBody,
-    files: readonly FilePart[],
+    files: readonly FileAttachment[],
   ): Promise<APIMessage>;
   editMessage(
     channel: string,
     id: string,
     body: RESTPatchAPIChannelMessageJSONBody,
-    files: readonly FilePart[],
+    files: readonly FileAttachment[],
   ): Promise<APIMessage>;
   getMessage(channel: string, id: string): Promise<APIMessage>;
-  /** The thread's id is that of its first message. */
+  /** Starts a thread on a message. The thread gets the same ID as that message. */
   startThread(channel: string, message: string, name: string): Promise<void>;
   unarchive(thread: string): Promise<void>;
   getChannel(id: string): Promise<APIChannel>;
-  /** The conversation with that person; made when it is first needed. */
+  /** Returns the direct message channel with the user, creating it on first use. */
   openDirect(user: string): Promise<APIChannel>;
   me(): Promise<APIUser>;
   application(): Promise<APIApplication>;
   guild(id: string): Promise<APIGuild>;
   member(guild: string, user: string): Promise<APIGuildMember>;
   roles(guild: string): Promise<readonly APIRole[]>;
-  /** Those of one server, or with null those for all servers. */
+  /** Lists the commands registered in one server, or the global commands if `guild` is null. */
   commands(application: string, guild: string | null): Promise<readonly APIApplicationCommand[]>;
-  /** One that has the same name and type is replaced; the others stay. */
+  /** Creates the command, or replaces the one with the same name and type. Other commands are not affected. */
   putCommand(application: string, guild: string | null, command: CommandJson): Promise<void>;
   deleteCommand(application: string, guild: string | null, command: string): Promise<void>;
   close(): void;
 }
 
-/** A wait above this is told to whoever asked instead of waited for. */
-const LONGEST_WAIT_MS = 5_000;
+/** Longest rate limit delay that the client waits out. A longer delay is reported to the caller as an error. */
+const MAX_RATE_LIMIT_WAIT_MS = 5_000;
 const TIMEOUT_MS = 10_000;
 
 /**
- * By Node's own fetch: the library's client shares one connection pool of the process with Slack's, whose version differs. When
- * Slack was loaded first, every message with a file failed with "action is not a function".
+ * Builds REST client options that use Node's built-in `fetch`. The default HTTP client of discord.js shares a
+ * process-wide connection pool with the Slack SDK's client, which has a different version. If Slack is loaded first,
+ * every upload through that pool fails with "action is not a function".
  */
-export function restOptions(options: RestOptions): Pick<RESTOptions, 'version' | 'makeRequest'> & { api?: string } {
+export function buildRestOptions(
+  options: RestOptions,
+): Pick<RESTOptions, 'version' | 'makeRequest'> & { api?: string } {
   return {
     ...(options.api === undefined ? {} : { api: options.api }),
     version: options.version ?? '10',
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the same interface, declared by two versions of one library
-    makeRequest: request as unknown as RESTOptions['makeRequest'],
+    makeRequest: fetchUnwrapped as unknown as RESTOptions['makeRequest'],
   };
 }
 
-/** A lost connection is told by its own code, as the library and `errors.ts` expect it, and not as "fetch failed". */
-async function request(url: string, init: RequestInit): Promise<Response> {
+/**
+ * Calls `fetch` and unwraps its generic "fetch failed" error, because discord.js and `errors.ts` expect the underlying
+ * network error code.
+ */
+async function fetchUnwrapped(url: string, init: RequestInit): Promise<Response> {
   try {
     return await fetch(url, init);
   } catch (error) {
@@ -89,32 +95,40 @@ async function request(url: string, init: RequestInit): Promise<Response> {
   }
 }
 
-export function createApi(token: string, options: RestOptions): Api {
-  const clientWithin = (timeout: number): REST =>
+export function createApi(token: string, options: RestOptions): DiscordApi {
+  const createClient = (timeout: number): REST =>
     new REST({
-      ...restOptions(options),
+      ...buildRestOptions(options),
       timeout,
       retries: 1,
-      rejectOnRateLimit: ({ timeToReset, retryAfter }) => Math.max(timeToReset, retryAfter) > LONGEST_WAIT_MS,
+      rejectOnRateLimit: ({ timeToReset, retryAfter }) => Math.max(timeToReset, retryAfter) > MAX_RATE_LIMIT_WAIT_MS,
     });
-  const client = clientWithin(TIMEOUT_MS);
-  /** The library's limit is for a whole request, the bytes of its files included; each upload has its own besides. */
-  const uploader = clientWithin(UPLOAD_MOST_MS);
-  /** The library forgets its token at each 401, also at one that passes: every request brings it along. */
+  const client = createClient(TIMEOUT_MS);
+  /**
+   * Separate client for uploads, because the discord.js timeout covers the whole request, including the file data. Each
+   * upload also has its own size-based timeout.
+   */
+  const uploader = createClient(MAX_UPLOAD_TIMEOUT_MS);
+  /** Sets the token before every request, because discord.js clears it on any 401, even a transient one. */
   const rest = (): REST => client.setToken(token);
-  const sender = (files: readonly FilePart[]): REST => (files.length === 0 ? rest() : uploader.setToken(token));
+  const selectClient = (files: readonly FileAttachment[]): REST =>
+    files.length === 0 ? rest() : uploader.setToken(token);
   const commandsRoute = (application: string, guild: string | null): `/${string}` =>
     guild === null ? Routes.applicationCommands(application) : Routes.applicationGuildCommands(application, guild);
   /* oxlint-disable typescript/no-unsafe-type-assertion -- the library's types of what these routes answer */
   return {
     createMessage: async (channel, body, files) =>
-      messageIn(await sender(files).post(Routes.channelMessages(channel), { body, ...attached(files) })),
+      requireMessage(
+        await selectClient(files).post(Routes.channelMessages(channel), { body, ...buildUploadOptions(files) }),
+      ),
     editMessage: async (channel, id, body, files) =>
-      messageIn(await sender(files).patch(Routes.channelMessage(channel, id), { body, ...attached(files) })),
+      requireMessage(
+        await selectClient(files).patch(Routes.channelMessage(channel, id), { body, ...buildUploadOptions(files) }),
+      ),
     getMessage: async (channel, id) => (await rest().get(Routes.channelMessage(channel, id))) as APIMessage,
     async startThread(channel, message, name) {
       await rest().post(Routes.threads(channel, message), {
-        body: { name, auto_archive_duration: THREAD.archiveMinutes },
+        body: { name, auto_archive_duration: THREAD_LIMITS.archiveMinutes },
       });
     },
     async unarchive(thread) {
@@ -137,28 +151,31 @@ export function createApi(token: string, options: RestOptions): Api {
       await rest().delete(`${commandsRoute(application, guild)}/${command}`);
     },
     close() {
-      for (const each of [client, uploader]) {
-        each.clearHashSweeper();
-        each.clearHandlerSweeper();
+      for (const restClient of [client, uploader]) {
+        restClient.clearHashSweeper();
+        restClient.clearHandlerSweeper();
       }
     },
   };
   /* oxlint-enable typescript/no-unsafe-type-assertion */
 }
 
-/** A page of something in between comes with status 200, too. */
-function messageIn(answer: unknown): APIMessage {
-  if (typeof answer === 'object' && answer !== null && 'id' in answer && typeof answer.id === 'string') {
+/** Checks that the response is a Discord message. A proxy can return its own page with status 200. */
+function requireMessage(response: unknown): APIMessage {
+  if (typeof response === 'object' && response !== null && 'id' in response && typeof response.id === 'string') {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the library's type of what these routes answer
-    return answer as APIMessage;
+    return response as APIMessage;
   }
   throw new Error('what answered is not Discord, a proxy perhaps');
 }
 
-function attached(files: readonly FilePart[]): { readonly files: RawFile[]; readonly signal?: AbortSignal } {
+function buildUploadOptions(files: readonly FileAttachment[]): {
+  readonly files: RawFile[];
+  readonly signal?: AbortSignal;
+} {
   if (files.length === 0) return { files: [] };
   return {
     files: files.map(({ name, mime, bytes }) => ({ name, contentType: mime, data: Buffer.from(bytes) })),
-    signal: AbortSignal.timeout(uploadLimitMs(files)),
+    signal: AbortSignal.timeout(computeUploadTimeoutMs(files)),
   };
 }

@@ -1,27 +1,35 @@
-/** Payload → what a message's routes take, and whether the message that Discord returned says the same. Pure. */
+/** Builds request bodies for Discord's message routes, and compares a returned message with the one that was sent. */
 import { createHash } from 'node:crypto';
 import type { RESTPostAPIChannelMessageJSONBody } from 'discord.js';
-import { MESSAGE } from './limits.ts';
-import type { Payload } from './render.ts';
+import { MESSAGE_LIMITS } from './limits.ts';
+import type { DiscordPayload } from './render.ts';
 
-/** The same card posted twice is one message: https://discord.com/developers/docs/resources/message#create-message */
-export function uniqueOf(nonce: string): { readonly nonce: string; readonly enforce_nonce: true } {
+/**
+ * Builds the nonce fields that make Discord deduplicate a repeated post:
+ * https://discord.com/developers/docs/resources/message#create-message
+ */
+export function buildNonceFields(nonce: string): { readonly nonce: string; readonly enforce_nonce: true } {
   const hash = createHash('sha256').update(nonce).digest('base64url');
-  return { nonce: hash.slice(0, MESSAGE.nonce - 1), enforce_nonce: true };
+  return { nonce: hash.slice(0, MESSAGE_LIMITS.nonce - 1), enforce_nonce: true };
 }
 
-export function referenceOf(under: string | null): Pick<RESTPostAPIChannelMessageJSONBody, 'message_reference'> {
-  return under === null ? {} : { message_reference: { message_id: under, fail_if_not_exists: false } };
+export function buildReplyReference(
+  replyTo: string | null,
+): Pick<RESTPostAPIChannelMessageJSONBody, 'message_reference'> {
+  return replyTo === null ? {} : { message_reference: { message_id: replyTo, fail_if_not_exists: false } };
 }
 
-type Body = Required<
+type MessageBody = Required<
   Pick<RESTPostAPIChannelMessageJSONBody, 'embeds' | 'components' | 'allowed_mentions' | 'attachments'>
 > & { readonly content: string };
 
-/** `calls` are the principals whom it calls, after what is the matter: exactly those of Discord among them, whatever its texts name. */
-export function bodyOf(payload: Payload, calls: readonly string[] = []): Body {
-  const roles = idsOf(calls, /^discord:role:(\d+)$/);
-  const users = idsOf(calls, /^discord:(\d+)$/);
+/**
+ * Builds the request body. Mentions of the Discord users and roles in `principals` are appended to the summary. Only
+ * they are notified, regardless of who else the text names.
+ */
+export function buildMessageBody(payload: DiscordPayload, principals: readonly string[] = []): MessageBody {
+  const roles = extractIds(principals, /^discord:role:(\d+)$/);
+  const users = extractIds(principals, /^discord:(\d+)$/);
   const mentions = [...roles.map((id) => `<@&${id}>`), ...users.map((id) => `<@${id}>`)];
   return {
     content: [payload.content, ...mentions].join(' '),
@@ -32,25 +40,25 @@ export function bodyOf(payload: Payload, calls: readonly string[] = []): Body {
   };
 }
 
-function idsOf(principals: readonly string[], pattern: RegExp): string[] {
+function extractIds(principals: readonly string[], pattern: RegExp): string[] {
   return principals.flatMap((principal) => pattern.exec(principal)?.[1] ?? []);
 }
 
-interface Words {
+interface MessageContent {
   readonly content: string;
   readonly embeds: readonly { readonly title?: string; readonly description?: string }[];
   readonly components?: unknown;
 }
 
 /**
- * With a nonce that it knows, Discord returns the message that stands there, as it was. Blanks don't count, since Discord trims them;
- * buttons are told apart by their ids.
+ * Whether two messages have the same text and buttons. For a repeated nonce, Discord returns the existing message
+ * unchanged. Whitespace is ignored because Discord trims it, and buttons are compared by ID.
  */
-export function saysTheSame(there: Words, sent: Words): boolean {
-  return wordsOf(there) === wordsOf(sent);
+export function hasSameContent(existing: MessageContent, sent: MessageContent): boolean {
+  return toComparableText(existing) === toComparableText(sent);
 }
 
-function wordsOf({ content, embeds, components }: Words): string {
+function toComparableText({ content, embeds, components }: MessageContent): string {
   const texts = embeds.flatMap(({ title, description }) => [title ?? '', description ?? '']);
   const ids = JSON.stringify(components ?? []).match(/"custom_id":"[^"]*"/g) ?? [];
   return [content, ...texts, ...ids].join('').replace(/\s+/g, '');

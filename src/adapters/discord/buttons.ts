@@ -1,84 +1,92 @@
 /**
- * Actions ⇄ buttons. A button's `custom_id` is the opaque token, after a word that says whether a confirmation or words are asked for
- * first, so that a button works after a restart of Lockstep. Pure.
+ * Converts card actions to Discord buttons and parses button clicks. A button's `custom_id` is the opaque action token,
+ * with a prefix if a confirmation or text input is required first. Buttons therefore keep working after Lockstep
+ * restarts.
  */
 import { ButtonStyle, ComponentType, type APIActionRowComponent, type APIButtonComponent } from 'discord.js';
 import type { Action } from '../../chat/message.ts';
-import { visibleLine } from '../../chat/visible.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { cut } from '../chat-common/cut.ts';
-import { COMPONENT } from './limits.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { COMPONENT_LIMITS } from './limits.ts';
 
-/** What a click or a form begins with; the token follows. */
-export type Step =
+/**
+ * What a button click triggers: the action itself (`press`), a confirmation prompt (`confirm`) or a text input form
+ * (`ask`).
+ */
+export type ButtonStep =
   | { readonly kind: 'press'; readonly token: string }
-  | { readonly kind: 'confirm'; readonly asks: Asks; readonly token: string }
+  | { readonly kind: 'confirm'; readonly asks: InputMode; readonly token: string }
   | { readonly kind: 'ask'; readonly required: boolean; readonly token: string };
 
-/** What comes after a confirmation. */
-type Asks = 'nothing' | 'optional' | 'required';
+/** Whether text input is requested after the confirmation, and whether it is mandatory. */
+type InputMode = 'nothing' | 'optional' | 'required';
 
-/** The second click: the same person's. */
-export interface Confirmed {
+/** A click on a confirmation button. `user` is the only user who may confirm. */
+export interface Confirmation {
   readonly user: string;
-  readonly next: Step;
+  readonly next: ButtonStep;
 }
 
-type Row = APIActionRowComponent<APIButtonComponent>;
+type ButtonRow = APIActionRowComponent<APIButtonComponent>;
 
-const CONFIRMED = /^yes:(\d{1,20}):([\s\S]+)$/;
-const PREFIX = /^(sure|sure\?|sure!|ask\?|ask!):([\s\S]+)$/;
+const CONFIRMATION_ID = /^yes:(\d{1,20}):([\s\S]+)$/;
+const PREFIXED_ID = /^(sure|sure\?|sure!|ask\?|ask!):([\s\S]+)$/;
 type Style = ButtonStyle.Primary | ButtonStyle.Secondary | ButtonStyle.Danger;
 
-const STYLE: Readonly<Record<Action['style'], Style>> = {
+const BUTTON_STYLES: Readonly<Record<Action['style'], Style>> = {
   primary: ButtonStyle.Primary,
   danger: ButtonStyle.Danger,
   plain: ButtonStyle.Secondary,
 };
-/** Room for `yes:` and a person's id in front of it. */
-const LONGEST_ID = COMPONENT.customId - 'yes:12345678901234567890:'.length;
-const MOST = COMPONENT.rows * COMPONENT.buttonsPerRow;
+/** Leaves room in the `custom_id` for the confirmation prefix, which is `yes:` and a user ID. */
+const MAX_ID_LENGTH = COMPONENT_LIMITS.customId - 'yes:12345678901234567890:'.length;
+const MAX_BUTTONS = COMPONENT_LIMITS.rows * COMPONENT_LIMITS.buttonsPerRow;
 
 export function renderButtons(actions: readonly Action[]): {
-  readonly rows: readonly Row[];
-  readonly fell: readonly string[];
+  readonly rows: readonly ButtonRow[];
+  readonly omitted: readonly string[];
 } {
-  const used = new Set<string>();
-  const kept: APIButtonComponent[] = [];
-  const fell: string[] = [];
+  const usedIds = new Set<string>();
+  const buttons: APIButtonComponent[] = [];
+  const omitted: string[] = [];
   for (const action of actions) {
-    const id = stepId(stepOf(action));
-    if (action.token === '' || id.length > LONGEST_ID || used.has(id) || kept.length >= MOST) {
-      fell.push(`the button “${cut(visibleLine(action.label), 40)}”`);
+    const id = toCustomId(getFirstStep(action));
+    if (action.token === '' || id.length > MAX_ID_LENGTH || usedIds.has(id) || buttons.length >= MAX_BUTTONS) {
+      omitted.push(`the button “${truncate(toVisibleLine(action.label), 40)}”`);
       continue;
     }
-    used.add(id);
-    kept.push(button(id, action.label, STYLE[action.style]));
+    usedIds.add(id);
+    buttons.push(buildButton(id, action.label, BUTTON_STYLES[action.style]));
   }
-  const rows: Row[] = [];
-  for (let at = 0; at < kept.length; at += COMPONENT.buttonsPerRow) {
-    rows.push({ type: ComponentType.ActionRow, components: kept.slice(at, at + COMPONENT.buttonsPerRow) });
+  const rows: ButtonRow[] = [];
+  for (let at = 0; at < buttons.length; at += COMPONENT_LIMITS.buttonsPerRow) {
+    rows.push({ type: ComponentType.ActionRow, components: buttons.slice(at, at + COMPONENT_LIMITS.buttonsPerRow) });
   }
-  return { rows, fell };
+  return { rows, omitted };
 }
 
-/** The only button of the question "are you sure?". */
-export function confirmButton(user: string, step: Extract<Step, { kind: 'confirm' }>, label: string): Row {
-  const id = `yes:${user}:${stepId(afterConfirm(step))}`;
-  return { type: ComponentType.ActionRow, components: [button(id, label, ButtonStyle.Danger)] };
+/** Builds the row with the single button of a confirmation prompt. */
+export function buildConfirmRow(
+  user: string,
+  step: Extract<ButtonStep, { kind: 'confirm' }>,
+  label: string,
+): ButtonRow {
+  const id = `yes:${user}:${toCustomId(getStepAfterConfirm(step))}`;
+  return { type: ComponentType.ActionRow, components: [buildButton(id, label, ButtonStyle.Danger)] };
 }
 
-export function stepOf(action: Action): Step {
-  const asks: Asks = action.ask === undefined ? 'nothing' : action.ask.required ? 'required' : 'optional';
+export function getFirstStep(action: Action): ButtonStep {
+  const asks: InputMode = action.ask === undefined ? 'nothing' : action.ask.required ? 'required' : 'optional';
   if (action.confirm !== null) return { kind: 'confirm', asks, token: action.token };
-  return afterConfirm({ kind: 'confirm', asks, token: action.token });
+  return getStepAfterConfirm({ kind: 'confirm', asks, token: action.token });
 }
 
-function afterConfirm({ asks, token }: Extract<Step, { kind: 'confirm' }>): Step {
+function getStepAfterConfirm({ asks, token }: Extract<ButtonStep, { kind: 'confirm' }>): ButtonStep {
   return asks === 'nothing' ? { kind: 'press', token } : { kind: 'ask', required: asks === 'required', token };
 }
 
-export function stepId(step: Step): string {
+export function toCustomId(step: ButtonStep): string {
   switch (step.kind) {
     case 'press':
       return step.token;
@@ -91,22 +99,22 @@ export function stepId(step: Step): string {
   }
 }
 
-export function readStep(id: string): Step {
-  const [, word, token = ''] = PREFIX.exec(id) ?? [];
-  if (word === 'sure') return { kind: 'confirm', asks: 'nothing', token };
-  if (word === 'sure?') return { kind: 'confirm', asks: 'optional', token };
-  if (word === 'sure!') return { kind: 'confirm', asks: 'required', token };
-  if (word === 'ask?' || word === 'ask!') return { kind: 'ask', required: word === 'ask!', token };
+export function parseCustomId(id: string): ButtonStep {
+  const [, prefix, token = ''] = PREFIXED_ID.exec(id) ?? [];
+  if (prefix === 'sure') return { kind: 'confirm', asks: 'nothing', token };
+  if (prefix === 'sure?') return { kind: 'confirm', asks: 'optional', token };
+  if (prefix === 'sure!') return { kind: 'confirm', asks: 'required', token };
+  if (prefix === 'ask?' || prefix === 'ask!') return { kind: 'ask', required: prefix === 'ask!', token };
   return { kind: 'press', token: id };
 }
 
-/** Null when it is no second click. */
-export function readConfirmed(id: string): Confirmed | null {
-  const [, user, rest] = CONFIRMED.exec(id) ?? [];
-  return user === undefined || rest === undefined ? null : { user, next: readStep(rest) };
+/** Parses the `custom_id` of a confirmation button. Returns null for any other button. */
+export function parseConfirmation(id: string): Confirmation | null {
+  const [, user, rest] = CONFIRMATION_ID.exec(id) ?? [];
+  return user === undefined || rest === undefined ? null : { user, next: parseCustomId(rest) };
 }
 
-function button(customId: string, label: string, style: Style): APIButtonComponent {
-  const words = cut(visibleLine(label).trim(), COMPONENT.buttonLabel);
-  return { type: ComponentType.Button, custom_id: customId, style, label: words === '' ? '…' : words };
+function buildButton(customId: string, label: string, style: Style): APIButtonComponent {
+  const text = truncate(toVisibleLine(label).trim(), COMPONENT_LIMITS.buttonLabel);
+  return { type: ComponentType.Button, custom_id: customId, style, label: text === '' ? '…' : text };
 }

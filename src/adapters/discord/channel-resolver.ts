@@ -1,46 +1,49 @@
 /**
- * Which servers are ours, and which channel a thread belongs to: from what the gateway told, else asked by its route. Owns the rule that
- * a stranger's server, to which the bot was added, may ask nothing.
+ * Decides which Discord servers may send commands, and resolves a thread to its parent channel using the gateway cache
+ * or the REST API. Commands from an unrelated server that has added the bot are rejected.
  */
 import type { Client } from 'discord.js';
-import type { Api } from './api.ts';
+import type { DiscordApi } from './api.ts';
 import type { ConfiguredChannel } from './doctor.ts';
-import type { Where } from './people.ts';
+import type { ChannelLocation } from './people.ts';
 
-interface Deps {
-  readonly api: Pick<Api, 'getChannel'>;
+interface ChannelResolverDeps {
+  readonly api: Pick<DiscordApi, 'getChannel'>;
   readonly guildId: string | null;
   readonly channels: readonly ConfiguredChannel[];
 }
 
-export interface Whereabouts {
+export interface ChannelResolver {
   readonly attach: (client: Pick<Client, 'channels'>) => void;
   readonly acceptsGuild: (guildId: string) => boolean;
-  /** Resolves with the channel itself when it can't be found out. */
-  readonly where: (channelId: string) => Promise<Where>;
+  /** Looks up the parent of a channel. If the lookup fails, the channel is treated as not being a thread. */
+  readonly where: (channelId: string) => Promise<ChannelLocation>;
 }
 
-/** https://discord.com/developers/docs/resources/channel#channel-object-channel-types: threads of announcements, public, private. */
+/**
+ * Channel types of announcement, public and private threads:
+ * https://discord.com/developers/docs/resources/channel#channel-object-channel-types
+ */
 const THREAD_TYPES: readonly number[] = [10, 11, 12];
 
-export function createWhereabouts(deps: Deps): Whereabouts {
+export function createChannelResolver(deps: ChannelResolverDeps): ChannelResolver {
   const { api, guildId } = deps;
-  let cache: Pick<Client, 'channels'> | null = null;
+  let gatewayClient: Pick<Client, 'channels'> | null = null;
   return {
     attach(client) {
-      cache = client;
+      gatewayClient = client;
     },
     acceptsGuild(id) {
       if (guildId !== null) return id === guildId;
-      const homes = deps.channels.map(({ channel }) => {
-        const known = cache?.channels.cache.get(channel);
-        return known !== undefined && 'guildId' in known ? known.guildId : null;
+      const guildIds = deps.channels.map(({ channel }) => {
+        const cached = gatewayClient?.channels.cache.get(channel);
+        return cached !== undefined && 'guildId' in cached ? cached.guildId : null;
       });
-      return homes.includes(id);
+      return guildIds.includes(id);
     },
     async where(id) {
-      const known = cache?.channels.cache.get(id);
-      if (known !== undefined) return { id, parentId: known.isThread() ? known.parentId : null };
+      const cached = gatewayClient?.channels.cache.get(id);
+      if (cached !== undefined) return { id, parentId: cached.isThread() ? cached.parentId : null };
       try {
         const channel = await api.getChannel(id);
         const parent = THREAD_TYPES.includes(channel.type) && 'parent_id' in channel ? channel.parent_id : null;

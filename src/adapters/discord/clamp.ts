@@ -1,120 +1,130 @@
 /**
- * The budget of one message: parts are made shorter, largest first, until they fit; what fell off is returned in words, and the
- * message shows it. Pure; knows no Discord syntax beyond the length of a fence. The last part (what to type next) is never dropped.
+ * Fits message parts into Discord's size limits by shortening the largest first, and describes what was omitted so that
+ * the message can say so. The last part, which holds the next command to run, is never dropped.
  */
-import { fit, type Scale, type Work } from '../chat-common/budget.ts';
-import { FENCE_COST, fencedText, keepLines, type Fenced } from '../chat-common/fenced.ts';
-import { cutEscaped, escapeLine, guardLine } from './escape.ts';
+import { fitParts, type PartSizer, type FitItem } from '../chat-common/budget.ts';
+import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
+import { truncateEscaped, escapeLine, escapeLineStart } from './escape.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
-export type Part = { readonly kind: 'text'; readonly atoms: readonly Atom[] } | Fenced;
+export type MessagePart = { readonly kind: 'text'; readonly atoms: readonly Atom[] } | FencedPart;
 
-/** A piece of a text: markup is kept whole or dropped whole, since half of it would act on what follows. */
+/**
+ * A fragment of rendered text. A formatted atom is kept or dropped as a whole, because unclosed markup would affect the
+ * text after it.
+ */
 export interface Atom {
   readonly text: string;
-  /** Escaped plain text, which can be cut anywhere. */
+  /** Whether the atom is escaped plain text, which can be truncated at any position. */
   readonly plain: boolean;
 }
 
-export interface Clamped {
+export interface ClampResult {
   readonly texts: readonly string[];
-  /** What is missing, in words: empty when everything is there. */
-  readonly fell: readonly string[];
+  /** Descriptions of the omitted content. Empty if nothing was omitted. */
+  readonly omitted: readonly string[];
 }
 
-/** No part is larger than this, so that parts can be packed into embeds. */
-const LARGEST = 3600;
-const SMALLEST_FENCE = 120;
-const SMALLEST_TEXT = 160;
-const LONGEST_LINE = 1000;
+/** Maximum length of one part, so that every part fits into an embed. */
+const MAX_PART_LENGTH = 3600;
+const MIN_FENCE_LENGTH = 120;
+const MIN_TEXT_LENGTH = 160;
+const MAX_LINE_LENGTH = 1000;
 
-function partText(part: Part): string {
-  return part.kind === 'text' ? part.atoms.map(({ text }) => text).join('') : fencedText(part);
+function formatPart(part: MessagePart): string {
+  return part.kind === 'text' ? part.atoms.map(({ text }) => text).join('') : formatFencedPart(part);
 }
 
-/** `budget` is for all texts and the line breaks between them. */
-export function clamp(parts: readonly Part[], budget: number): Clamped {
-  const works: Work<Part>[] = parts.map((part) => ({ part, lost: 0, cutText: false }));
-  for (const work of works) shrink(work, Math.min(LARGEST, budget));
-  const dropped = fit(works, { size: budget, parts: Infinity }, SCALE);
-  const [only] = works;
-  if (only !== undefined && works.length === 1 && sizeOf(only.part) + SCALE.gap > budget) shrinkHard(only, budget);
-  return { texts: works.map(({ part }) => partText(part)), fell: describe(works, dropped) };
+/** Shortens the parts to fit `budget`, the total number of characters including the line breaks between parts. */
+export function clampParts(parts: readonly MessagePart[], budget: number): ClampResult {
+  const items: FitItem<MessagePart>[] = parts.map((part) => ({ part, droppedLines: 0, isTruncated: false }));
+  for (const item of items) shrink(item, Math.min(MAX_PART_LENGTH, budget));
+  const dropped = fitParts(items, { size: budget, parts: Infinity }, SIZER);
+  const [only] = items;
+  if (only !== undefined && items.length === 1 && sizeOf(only.part) + SIZER.gap > budget) forceShrink(only, budget);
+  return { texts: items.map(({ part }) => formatPart(part)), omitted: describeOmissions(items, dropped) };
 }
 
-const SCALE: Scale<Part> = {
+const SIZER: PartSizer<MessagePart> = {
   sizeOf,
   gap: 1,
   isShrinkable: (part, isLast) =>
-    sizeOf(part) > (part.kind === 'text' ? SMALLEST_TEXT : SMALLEST_FENCE) && (part.kind === 'fenced' || !isLast),
+    sizeOf(part) > (part.kind === 'text' ? MIN_TEXT_LENGTH : MIN_FENCE_LENGTH) && (part.kind === 'fenced' || !isLast),
   shrink,
 };
 
-function shrink(work: Work<Part>, wanted: number): void {
-  const { part } = work;
-  if (sizeOf(part) <= wanted) return;
+function shrink(item: FitItem<MessagePart>, targetSize: number): void {
+  const { part } = item;
+  if (sizeOf(part) <= targetSize) return;
   if (part.kind === 'text') {
-    work.part = { kind: 'text', atoms: cutAtoms(part.atoms, Math.max(SMALLEST_TEXT, wanted)) };
-    work.cutText = true;
+    item.part = { kind: 'text', atoms: truncateAtoms(part.atoms, Math.max(MIN_TEXT_LENGTH, targetSize)) };
+    item.isTruncated = true;
     return;
   }
-  const room = Math.max(SMALLEST_FENCE, wanted) - FENCE_COST - part.title.length - 1;
-  const kept = keepLines(part.lines, room, (line) =>
-    line.length > LONGEST_LINE ? cutLine(part, line, LONGEST_LINE) : line,
+  const available = Math.max(MIN_FENCE_LENGTH, targetSize) - FENCE_OVERHEAD - part.title.length - 1;
+  const kept = keepLeadingLines(part.lines, available, (line) =>
+    line.length > MAX_LINE_LENGTH ? truncateLine(part, line, MAX_LINE_LENGTH) : line,
   );
   const [first = ''] = part.lines;
   const isEmpty = kept.lines.length === 0;
-  const lines = isEmpty ? [cutLine(part, first, Math.max(2, Math.min(room, SMALLEST_FENCE) - 20))] : kept.lines;
-  if (kept.isCut || isEmpty) work.cutText = true;
-  work.lost += part.lines.length - lines.length;
-  work.part = { ...part, lines };
+  const lines = isEmpty
+    ? [truncateLine(part, first, Math.max(2, Math.min(available, MIN_FENCE_LENGTH) - 20))]
+    : kept.lines;
+  if (kept.isTruncated || isEmpty) item.isTruncated = true;
+  item.droppedLines += part.lines.length - lines.length;
+  item.part = { ...part, lines };
 }
 
-/** A line outside of a fence is escaped, and may begin in bold: a cut leaves neither half. */
-function cutLine({ bare }: Fenced, line: string, length: number): string {
-  const short = `${line.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…`;
-  if (!bare) return short;
-  const escaped = cutEscaped(line, length);
-  // An escaped backslash may stand right before the end of the bold words.
-  const isOpen = escaped.startsWith('**') && !escaped.slice(2).replace(/\\./gs, '').includes('**');
-  return isOpen ? guardLine(escaped.slice(2)) : escaped;
+/**
+ * Truncates one line of a multi-line part. An unfenced line is escaped and may start with bold text, so the result must
+ * not end in a partial escape or leave the bold marker unclosed.
+ */
+function truncateLine({ isUnfenced }: FencedPart, line: string, length: number): string {
+  const truncated = `${line.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…`;
+  if (!isUnfenced) return truncated;
+  const escaped = truncateEscaped(line, length);
+  // Remove escape sequences first, because an escaped backslash may directly precede the closing bold marker.
+  const hasUnclosedBold = escaped.startsWith('**') && !escaped.slice(2).replace(/\\./gs, '').includes('**');
+  return hasUnclosedBold ? escapeLineStart(escaped.slice(2)) : escaped;
 }
 
-function cutAtoms(atoms: readonly Atom[], length: number): readonly Atom[] {
+function truncateAtoms(atoms: readonly Atom[], length: number): readonly Atom[] {
   const kept: Atom[] = [];
-  let room = length - 1;
+  let available = length - 1;
   for (const atom of atoms) {
-    if (atom.text.length > room) {
-      kept.push({ text: atom.plain ? cutEscaped(atom.text, room + 1) : '…', plain: true });
+    if (atom.text.length > available) {
+      kept.push({ text: atom.plain ? truncateEscaped(atom.text, available + 1) : '…', plain: true });
       break;
     }
     kept.push(atom);
-    room -= atom.text.length;
+    available -= atom.text.length;
   }
   return kept;
 }
 
-function shrinkHard(work: Work<Part>, budget: number): void {
-  const { part } = work;
+function forceShrink(item: FitItem<MessagePart>, budget: number): void {
+  const { part } = item;
   const plain =
-    part.kind === 'fenced' && part.bare ? (text: string): string => guardLine(text.replaceAll('**', '')) : escapeLine;
+    part.kind === 'fenced' && part.isUnfenced
+      ? (text: string): string => escapeLineStart(text.replaceAll('**', ''))
+      : escapeLine;
   const atoms = part.kind === 'text' ? part.atoms : [{ text: plain(part.lines.join(' ')), plain: true }];
-  work.part = { kind: 'text', atoms: cutAtoms(atoms, Math.max(1, budget)) };
-  work.cutText = true;
+  item.part = { kind: 'text', atoms: truncateAtoms(atoms, Math.max(1, budget)) };
+  item.isTruncated = true;
 }
 
-function describe(works: readonly Work<Part>[], dropped: number): readonly string[] {
-  const fell: string[] = [];
-  for (const { part, lost, cutText } of works) {
+function describeOmissions(items: readonly FitItem<MessagePart>[], dropped: number): readonly string[] {
+  const omitted: string[] = [];
+  for (const { part, droppedLines, isTruncated } of items) {
     const name = part.kind === 'fenced' && part.name !== '' ? part.name : 'a part';
-    if (lost > 0) fell.push(`${lost} ${lost === 1 ? 'line' : 'lines'} of ${name}`);
-    else if (cutText)
-      fell.push(part.kind === 'fenced' ? DISCORD_DELIVERY.lineEnd(name) : DISCORD_DELIVERY.paragraphEnd());
+    if (droppedLines > 0) omitted.push(`${droppedLines} ${droppedLines === 1 ? 'line' : 'lines'} of ${name}`);
+    else if (isTruncated)
+      omitted.push(part.kind === 'fenced' ? DISCORD_DELIVERY.lineEnd(name) : DISCORD_DELIVERY.paragraphEnd());
   }
-  if (dropped > 0) fell.push(`${dropped} whole ${dropped === 1 ? 'part' : 'parts'}`);
-  return fell;
+  if (dropped > 0) omitted.push(`${dropped} whole ${dropped === 1 ? 'part' : 'parts'}`);
+  return omitted;
 }
 
-function sizeOf(part: Part): number {
-  return partText(part).length;
+function sizeOf(part: MessagePart): number {
+  return formatPart(part).length;
 }

@@ -1,14 +1,15 @@
 /**
- * The gateway: one client at a time, from login to destroy. Owns the readiness limit, what is said when Discord refuses or is not
- * there, and trying again with a new client where the library gives up. Resuming a dropped session is the library's own.
+ * Manages the Discord gateway connection, one client at a time, from login to shutdown. Handles the startup timeout,
+ * explains connection failures, and reconnects with a new client when discord.js gives up. discord.js resumes dropped
+ * sessions by itself.
  */
 import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from 'discord.js';
-import type { Started } from '../../app/inbound/chat-api.ts';
-import { visibleLine } from '../../chat/visible.ts';
+import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { cut } from '../chat-common/cut.ts';
-import { restOptions, type RestOptions } from './api.ts';
-import { codeOf, statusOf } from './errors.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { buildRestOptions, type RestOptions } from './api.ts';
+import { getErrorCode, getHttpStatus } from './errors.ts';
 import { TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
 import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
@@ -19,28 +20,37 @@ export interface ConnectOptions {
   readonly log: Log;
   /** How long `start` waits for Discord, in ms. */
   readonly readyLimitMs: number;
-  /** A stand-in for tests. */
+  /** Client factory override for tests. */
   readonly createClient?: (options: ClientOptions) => Client;
 }
 
 export interface Connection {
-  /** `attach` gets each client before it logs in. */
-  start(attach: (client: Client) => void): Promise<Started>;
-  /** The client that is there is given up, and another one made. */
-  renew(): void;
+  /** Starts connecting. `attach` is called with each new client before it logs in. */
+  start(attach: (client: Client) => void): Promise<ChatStartResult>;
+  /** Discards the current client and reconnects with a new one. */
+  reconnect(): void;
   stop(): Promise<void>;
 }
 
-const FIRST_PAUSE_MS = 2_000;
-const MOST_PAUSE_MS = 60_000;
-/** A token that is refused is not asked about often: invalid requests count against this address. */
-const REFUSED_PAUSE_MS = 5 * 60_000;
-/** Discord takes 1000 new sessions a day: one that breaks the library again and again may not use them up. */
-const BROKEN_PAUSE_MS = 15_000;
-const MOST_BROKEN_PAUSE_MS = 10 * 60_000;
+const INITIAL_BACKOFF_MS = 2_000;
+const MAX_BACKOFF_MS = 60_000;
+/**
+ * Retry delay after Discord rejects the token. It is long because Discord counts invalid requests against the IP
+ * address.
+ */
+const REJECTED_RETRY_DELAY_MS = 5 * 60_000;
+/**
+ * Initial retry delay after a crash inside discord.js. Discord allows 1000 new sessions a day, and a crash loop must
+ * not use them up.
+ */
+const CRASH_BACKOFF_MS = 15_000;
+const MAX_CRASH_BACKOFF_MS = 10 * 60_000;
 
-/** https://discord.com/developers/docs/topics/opcodes-and-status-codes#gateway-gateway-close-event-codes */
-const CLOSED: Readonly<Record<number, string>> = {
+/**
+ * Explanations for gateway close codes:
+ * https://discord.com/developers/docs/topics/opcodes-and-status-codes#gateway-gateway-close-event-codes
+ */
+const CLOSE_REASONS: Readonly<Record<number, string>> = {
   4004: TOKEN_REFUSED,
   4010: DISCORD_CONNECTION.badShard(),
   4011: DISCORD_CONNECTION.tooManyServers(),
@@ -49,8 +59,8 @@ const CLOSED: Readonly<Record<number, string>> = {
   4014: DISCORD_CONNECTION.intentsForbidden(),
 };
 
-/** Why an attempt ended, and how long to wait then; null for the growing pause. */
-interface Ended {
+/** Why a connection attempt ended, and the delay before the next attempt. A null delay selects exponential backoff. */
+interface Disconnect {
   readonly reason: string;
   readonly pauseMs: number | null;
 }
@@ -59,54 +69,56 @@ export function createConnection(options: ConnectOptions): Connection {
   const { timers, log } = options;
   const stopping = new AbortController();
   let loop: Promise<void> | null = null;
-  let reason = DISCORD_CONNECTION.notYet();
-  let broken = 0;
-  let giveUp: (ended: Ended) => void = () => undefined;
+  let reason = DISCORD_CONNECTION.noResponseYet();
+  let crashCount = 0;
+  let abandonClient: (disconnect: Disconnect) => void = () => undefined;
 
-  async function keepTrying(attach: (client: Client) => void, ready: (as: string) => void): Promise<void> {
-    let pause = FIRST_PAUSE_MS;
+  async function keepConnected(attach: (client: Client) => void, ready: (as: string) => void): Promise<void> {
+    let backoffMs = INITIAL_BACKOFF_MS;
     while (!stopping.signal.aborted) {
-      const client = makeClient(options);
+      const client = buildClient(options);
       attach(client);
-      const renewed = new Promise<Ended>((resolve) => {
-        giveUp = resolve;
+      const abandoned = new Promise<Disconnect>((resolve) => {
+        abandonClient = resolve;
       });
       const running = runClient(client, {
         token: options.token,
         log,
         stopping: stopping.signal,
         onReady: (as) => {
-          pause = FIRST_PAUSE_MS;
+          backoffMs = INITIAL_BACKOFF_MS;
           ready(as);
         },
       });
-      const ended = await Promise.race([running, renewed]);
+      const disconnect = await Promise.race([running, abandoned]);
       await client.destroy();
-      if (ended === null) return;
-      reason = ended.reason;
+      if (disconnect === null) return;
+      reason = disconnect.reason;
       log.warn('Discord is not connected and is tried again', { reason });
-      await timers.sleep(ended.pauseMs ?? pause, stopping.signal);
-      pause = Math.min(pause * 2, MOST_PAUSE_MS);
+      await timers.sleep(disconnect.pauseMs ?? backoffMs, stopping.signal);
+      backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS);
     }
   }
 
   return {
     async start(attach) {
-      const limit = new AbortController();
-      const ready = new Promise<Started>((resolve) => {
-        loop ??= keepTrying(attach, (as) => resolve({ kind: 'ready', as })).catch((error: unknown) => {
+      const cancelTimeout = new AbortController();
+      const ready = new Promise<ChatStartResult>((resolve) => {
+        loop ??= keepConnected(attach, (as) => resolve({ kind: 'ready', as })).catch((error: unknown) => {
           log.error('the connection to Discord ended', {}, error);
         });
       });
-      const late = timers.sleep(options.readyLimitMs, limit.signal).then((): Started => ({ kind: 'not-yet', reason }));
-      const started = await Promise.race([ready, late]);
-      limit.abort();
+      const timedOut = timers
+        .sleep(options.readyLimitMs, cancelTimeout.signal)
+        .then((): ChatStartResult => ({ kind: 'not-yet', reason }));
+      const started = await Promise.race([ready, timedOut]);
+      cancelTimeout.abort();
       return started;
     },
-    renew() {
-      const pauseMs = Math.min(BROKEN_PAUSE_MS * 2 ** broken, MOST_BROKEN_PAUSE_MS);
-      broken = Math.min(broken + 1, 10);
-      giveUp({ reason: DISCORD_CONNECTION.libraryError(), pauseMs });
+    reconnect() {
+      const pauseMs = Math.min(CRASH_BACKOFF_MS * 2 ** crashCount, MAX_CRASH_BACKOFF_MS);
+      crashCount = Math.min(crashCount + 1, 10);
+      abandonClient({ reason: DISCORD_CONNECTION.libraryError(), pauseMs });
     },
     async stop() {
       stopping.abort();
@@ -115,56 +127,59 @@ export function createConnection(options: ConnectOptions): Connection {
   };
 }
 
-function makeClient({ rest, createClient }: ConnectOptions): Client {
-  const make = createClient ?? ((options: ClientOptions) => new Client(options));
-  return make({
+function buildClient({ rest, createClient }: ConnectOptions): Client {
+  const factory = createClient ?? ((options: ClientOptions) => new Client(options));
+  return factory({
     intents: [GatewayIntentBits.Guilds],
     allowedMentions: { parse: [] },
-    rest: { ...restOptions(rest), timeout: 10_000, retries: 1 },
-    // Messages are not kept: each interaction brings its own.
+    rest: { ...buildRestOptions(rest), timeout: 10_000, retries: 1 },
+    // Disable the message cache: each interaction includes the message it refers to.
     makeCache: Options.cacheWithLimits({ ...Options.DefaultMakeCacheSettings, MessageManager: 0 }),
   });
 }
 
-interface Running {
+interface RunClientOptions {
   readonly token: string;
   readonly log: Log;
   readonly stopping: AbortSignal;
   readonly onReady: (as: string) => void;
 }
 
-/** Resolves when this client will do nothing more: null when it was told to stop. */
-function runClient(client: Client, { token, log, stopping, onReady }: Running): Promise<Ended | null> {
+/** Logs the client in and resolves when it has disconnected permanently, or with null on shutdown. */
+function runClient(client: Client, { token, log, stopping, onReady }: RunClientOptions): Promise<Disconnect | null> {
   return new Promise((resolve) => {
     if (stopping.aborted) return resolve(null);
     stopping.addEventListener('abort', () => resolve(null), { once: true });
     client.once(Events.ClientReady, ({ user }) => onReady(user.tag));
     client.on(Events.Error, (error) => log.error('the Discord client reported an error', {}, error));
-    client.on(Events.Warn, (text) => log.warn('the Discord client warns', { text: cut(visibleLine(text), 500) }));
-    client.on(Events.ShardError, (error) => log.warn('the connection to Discord broke', { error: describe(error) }));
+    client.on(Events.Warn, (text) =>
+      log.warn('the Discord client warns', { text: truncate(toVisibleLine(text), 500) }),
+    );
+    client.on(Events.ShardError, (error) => log.warn('the connection to Discord broke', { error: formatError(error) }));
     client.on(Events.ShardReconnecting, () => log.info('Discord is being connected again'));
     client.on(Events.ShardResume, () => log.info('Discord is connected again'));
     client.on(Events.ShardDisconnect, ({ code }) => {
-      const known = CLOSED[code];
-      resolve({ reason: known ?? DISCORD_CONNECTION.closed(code), pauseMs: REFUSED_PAUSE_MS });
+      const closeReason = CLOSE_REASONS[code];
+      resolve({ reason: closeReason ?? DISCORD_CONNECTION.closed(code), pauseMs: REJECTED_RETRY_DELAY_MS });
     });
     client.login(token).then(
-      // A login that was under way at the stop would leave a socket behind.
+      // A login that was still in progress at shutdown would leave a socket open.
       () => (stopping.aborted ? client.destroy() : undefined),
-      (error: unknown) => resolve(readLoginFailure(error)),
+      (error: unknown) => resolve(classifyLoginError(error)),
     );
   });
 }
 
-function readLoginFailure(error: unknown): Ended {
+function classifyLoginError(error: unknown): Disconnect {
   const code = error instanceof Error && 'code' in error ? error.code : null;
-  if (code === 'TokenInvalid' || statusOf(error) === 401) return { reason: TOKEN_REFUSED, pauseMs: REFUSED_PAUSE_MS };
-  const status = statusOf(error);
-  if (status !== null) return { reason: DISCORD_CONNECTION.loginStatus(status, codeOf(error)), pauseMs: null };
-  return { reason: DISCORD_CONNECTION.loginUnreachable(describe(error)), pauseMs: null };
+  if (code === 'TokenInvalid' || getHttpStatus(error) === 401)
+    return { reason: TOKEN_REFUSED, pauseMs: REJECTED_RETRY_DELAY_MS };
+  const status = getHttpStatus(error);
+  if (status !== null) return { reason: DISCORD_CONNECTION.loginStatus(status, getErrorCode(error)), pauseMs: null };
+  return { reason: DISCORD_CONNECTION.loginUnreachable(formatError(error)), pauseMs: null };
 }
 
-function describe(error: unknown): string {
+function formatError(error: unknown): string {
   const inner = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return cut(visibleLine(inner instanceof Error ? inner.message : String(inner)), 200);
+  return truncate(toVisibleLine(inner instanceof Error ? inner.message : String(inner)), 200);
 }

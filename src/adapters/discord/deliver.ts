@@ -1,181 +1,228 @@
 /**
- * Posting and editing: where a message goes (channel, thread, one person), and what Discord's answer means. Owns that what stands
- * there is what was sent, and the other ways to tell people. Resolves, never rejects.
+ * Posts and edits Discord messages in a channel, in a thread or privately. Ensures that the posted message matches what
+ * was sent, and uses a fallback when Discord rejects it. Failures are returned as values; the methods never reject.
  */
 import type { Action } from '../../chat/message.ts';
-import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../chat-common/bounded.ts';
-import type { Api } from './api.ts';
-import { bodyOf, referenceOf, saysTheSame, uniqueOf } from './body.ts';
-import { codeOf, failureOf, isRefused, wayRound } from './errors.ts';
-import type { Attempt } from '../../messages/discord/refusals.ts';
-import { sendFitting } from './fitting.ts';
-import { CODES } from './refusals.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import type { DiscordApi } from './api.ts';
+import { buildMessageBody, buildReplyReference, hasSameContent, buildNonceFields } from './body.ts';
+import { getErrorCode, toDeliveryFailure, isRejected, getFallbackKind } from './errors.ts';
+import type { DeliveryAttempt } from '../../messages/discord/refusals.ts';
+import { sendWithSizeFallback } from './fitting.ts';
+import { ERROR_CODES } from './refusals.ts';
 import { renderPayload } from './render.ts';
 import type { Replies } from './replies.ts';
-import { createThreads, type Spot, type Threads } from './threads.ts';
-import { createWaysRound, type WaysRound } from './fallback.ts';
+import { createThreads, type PostedMessage, type Threads } from './threads.ts';
+import { createFallbacks, type Fallbacks } from './fallback.ts';
 
-export interface Delivering {
-  post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery>;
-  edit(address: Address, externalId: string, rendered: Rendered): Promise<Delivery>;
+export interface MessageSender {
+  post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
+  edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;
   linkTo(address: Address, externalId: string): Promise<string | null>;
 }
 
-export interface DeliverDeps {
-  readonly api: Api;
+export interface MessageSenderDeps {
+  readonly api: DiscordApi;
   readonly replies: Replies;
   readonly log: Log;
-  /** The buttons shown lately, by token: their questions are asked at the click. */
-  readonly actions: Bounded<Action>;
+  /** Recently rendered actions by token, used to look up the confirmation or input prompt when a button is clicked. */
+  readonly actions: BoundedMap<Action>;
 }
 
-const MOST_KNOWN = 2000;
+const MAX_TRACKED_MESSAGES = 2000;
 
-export function createDelivering(deps: DeliverDeps): Delivering {
-  const spots = createBounded<Spot>(MOST_KNOWN);
-  const threads = createThreads({ api: deps.api, log: deps.log, spots });
-  const state: State = { ...deps, spots, threads, round: createWaysRound({ ...deps, spots }) };
+export function createMessageSender(deps: MessageSenderDeps): MessageSender {
+  const postedMessages = createBoundedMap<PostedMessage>(MAX_TRACKED_MESSAGES);
+  const threads = createThreads({ api: deps.api, log: deps.log, postedMessages });
+  const state: SenderState = {
+    ...deps,
+    postedMessages,
+    threads,
+    fallbacks: createFallbacks({ ...deps, postedMessages }),
+  };
   return {
     post: (address, rendered, nonce) => post(state, address, rendered, nonce),
     edit: (address, id, rendered) => edit(state, address, id, rendered),
     async linkTo(address, id) {
-      const channel = spots.get(id)?.channel ?? address.thread ?? address.channel;
-      const home = await deps.api.getChannel(address.channel).catch(() => null);
-      const guild = home !== null && 'guild_id' in home ? home.guild_id : undefined;
+      const channel = postedMessages.get(id)?.channel ?? address.thread ?? address.channel;
+      const parentChannel = await deps.api.getChannel(address.channel).catch(() => null);
+      const guild = parentChannel !== null && 'guild_id' in parentChannel ? parentChannel.guild_id : undefined;
       return guild === undefined ? null : `https://discord.com/channels/${guild}/${channel}/${id}`;
     },
   };
 }
 
-interface State extends DeliverDeps {
-  readonly spots: Bounded<Spot>;
+interface SenderState extends MessageSenderDeps {
+  readonly postedMessages: BoundedMap<PostedMessage>;
   readonly threads: Threads;
-  readonly round: WaysRound;
+  readonly fallbacks: Fallbacks;
 }
 
-async function post(state: State, address: Address, rendered: Rendered, nonce: string): Promise<Delivery> {
-  remember(state, rendered);
-  const said = address.user === null ? null : await state.round.whisper(address, rendered);
-  const calls = address.user === null ? (rendered.calls ?? []) : [`discord:${address.user}`];
-  return said ?? postOpen(state, address, rendered, { nonce, calls });
+async function post(
+  state: SenderState,
+  address: Address,
+  rendered: RenderedMessage,
+  nonce: string,
+): Promise<DeliveryResult> {
+  rememberActions(state, rendered);
+  const privateDelivery = address.user === null ? null : await state.fallbacks.sendPrivately(address, rendered);
+  const mentions = address.user === null ? (rendered.calls ?? []) : [`discord:${address.user}`];
+  return privateDelivery ?? postPublicly(state, address, rendered, { nonce, mentions });
 }
 
-interface Manner {
+interface PostOptions {
   readonly nonce: string;
-  /** Principals who are called by it. */
-  readonly calls: readonly string[];
+  /** Principals that the message mentions and notifies. */
+  readonly mentions: readonly string[];
 }
 
-async function postOpen(state: State, address: Address, rendered: Rendered, manner: Manner): Promise<Delivery> {
+async function postPublicly(
+  state: SenderState,
+  address: Address,
+  rendered: RenderedMessage,
+  postOptions: PostOptions,
+): Promise<DeliveryResult> {
   const attempt = { what: 'post', channel: address.channel, thread: address.thread } as const;
   try {
-    const id = await sendFitting({ log: state.log, attempt }, rendered, (less) =>
-      state.threads.into(address, less.message.summary, (channel, under) =>
-        send(state, less, { channel, under, manner }),
+    const id = await sendWithSizeFallback({ log: state.log, attempt }, rendered, (reduced) =>
+      state.threads.sendTo(address, reduced.message.summary, (channel, replyTo) =>
+        send(state, reduced, { channel, replyTo, postOptions }),
       ),
     );
-    state.replies.current()?.published();
+    state.replies.current()?.markPublished();
     return { kind: 'delivered', externalId: id };
   } catch (error) {
-    return otherwise(state, error, { address, rendered, attempt });
+    return fallBackOrFail(state, error, { address, rendered, attempt });
   }
 }
 
-interface Spotted {
+interface SendTarget {
   readonly channel: string;
-  readonly under: string | null;
-  readonly manner: Manner;
+  readonly replyTo: string | null;
+  readonly postOptions: PostOptions;
 }
 
-async function send(state: State, rendered: Rendered, { channel, under, manner }: Spotted): Promise<string> {
+async function send(
+  state: SenderState,
+  rendered: RenderedMessage,
+  { channel, replyTo, postOptions }: SendTarget,
+): Promise<string> {
   const payload = renderPayload(rendered);
-  const body = bodyOf(payload, manner.calls);
+  const body = buildMessageBody(payload, postOptions.mentions);
   const sent = await state.api.createMessage(
     channel,
-    { ...body, ...uniqueOf(manner.nonce), ...referenceOf(under) },
+    { ...body, ...buildNonceFields(postOptions.nonce), ...buildReplyReference(replyTo) },
     payload.files,
   );
-  state.spots.set(sent.id, { channel, summary: rendered.message.summary });
-  // The answer to an earlier attempt was lost, and the card has changed since.
-  if (!saysTheSame(sent, { ...body, embeds: payload.embeds })) {
+  state.postedMessages.set(sent.id, { channel, summary: rendered.message.summary });
+  // An earlier attempt with this nonce was posted but its response was lost, and the card has changed since.
+  if (!hasSameContent(sent, { ...body, embeds: payload.embeds })) {
     await state.api.editMessage(channel, sent.id, body, payload.files);
   }
   return sent.id;
 }
 
-async function edit(state: State, address: Address, id: string, rendered: Rendered): Promise<Delivery> {
-  remember(state, rendered);
-  const changed = await state.round.edit(id, rendered);
+async function edit(
+  state: SenderState,
+  address: Address,
+  id: string,
+  rendered: RenderedMessage,
+): Promise<DeliveryResult> {
+  rememberActions(state, rendered);
+  const changed = await state.fallbacks.edit(id, rendered);
   if (changed !== null) return changed;
-  // When the token has died, a new message in the channel takes the place of the private one.
-  const person = state.round.personOf(id);
-  if (person !== null)
-    return postOpen(state, address, rendered, { nonce: `${id}:again`, calls: [`discord:${person}`] });
+  // If the interaction token of a private reply has expired, post a new message in the channel instead.
+  const recipient = state.fallbacks.getRecipient(id);
+  if (recipient !== null)
+    return postPublicly(state, address, rendered, { nonce: `${id}:again`, mentions: [`discord:${recipient}`] });
   const attempt = { what: 'edit', channel: address.channel, thread: address.thread } as const;
-  const known = state.spots.get(id)?.channel;
-  const places = known === undefined ? [...new Set([address.thread ?? address.channel, address.channel])] : [known];
-  let last: unknown = null;
-  for (const channel of places) {
+  const knownChannel = state.postedMessages.get(id)?.channel;
+  const candidateChannels =
+    knownChannel === undefined ? [...new Set([address.thread ?? address.channel, address.channel])] : [knownChannel];
+  let lastError: unknown = null;
+  for (const channel of candidateChannels) {
     try {
-      await sendFitting({ log: state.log, attempt }, rendered, (less) => editAt(state, channel, id, less));
-      state.spots.set(id, { channel, summary: rendered.message.summary });
+      await sendWithSizeFallback({ log: state.log, attempt }, rendered, (reduced) =>
+        editInChannel(state, channel, id, reduced),
+      );
+      state.postedMessages.set(id, { channel, summary: rendered.message.summary });
       return { kind: 'delivered', externalId: id };
     } catch (error) {
-      last = error;
-      if (channel !== address.channel && isClosedThread(error)) return moveOut(state, address, id, rendered);
-      const code = codeOf(error);
-      // It may stand in the channel: a thread that could not be used is answered there.
-      if (code !== CODES.unknownMessage && code !== CODES.unknownChannel) break;
+      lastError = error;
+      if (channel !== address.channel && isClosedThread(error)) return repostInChannel(state, address, id, rendered);
+      const code = getErrorCode(error);
+      // Try the parent channel only if the message was not found. It is posted there when its thread is unusable.
+      if (code !== ERROR_CODES.unknownMessage && code !== ERROR_CODES.unknownChannel) break;
     }
   }
-  return otherwise(state, last, { address, rendered, attempt });
+  return fallBackOrFail(state, lastError, { address, rendered, attempt });
 }
 
-/** Without Manage Threads nobody may change anything there: https://discord.com/developers/docs/topics/threads#locked-threads */
+/**
+ * Whether the thread no longer accepts edits. Editing in a locked thread requires the Manage Threads permission:
+ * https://discord.com/developers/docs/topics/threads#locked-threads
+ */
 function isClosedThread(error: unknown): boolean {
-  const code = codeOf(error);
-  return code === CODES.missingPermissions || (wayRound(error) === 'channel' && failureKind(error) === 'blocked');
+  const code = getErrorCode(error);
+  return (
+    code === ERROR_CODES.missingPermissions ||
+    (getFallbackKind(error) === 'channel' && getFailureKind(error) === 'blocked')
+  );
 }
 
-function failureKind(error: unknown): Delivery['kind'] {
-  return failureOf(error, { what: 'edit', channel: '', thread: null }).kind;
+function getFailureKind(error: unknown): DeliveryResult['kind'] {
+  return toDeliveryFailure(error, { what: 'edit', channel: '', thread: null }).kind;
 }
 
-/** The card goes on in the channel. */
-function moveOut(state: State, address: Address, id: string, rendered: Rendered): Promise<Delivery> {
+/** Reposts a card in the parent channel because its thread no longer accepts edits. */
+function repostInChannel(
+  state: SenderState,
+  address: Address,
+  id: string,
+  rendered: RenderedMessage,
+): Promise<DeliveryResult> {
   state.log.warn('a thread takes no changes any more; its card goes on in the channel', { thread: address.thread });
-  return postOpen(state, { ...address, thread: null }, rendered, { nonce: `${id}:moved`, calls: [] });
+  return postPublicly(state, { ...address, thread: null }, rendered, { nonce: `${id}:moved`, mentions: [] });
 }
 
-function editAt(state: State, channel: string, id: string, rendered: Rendered): Promise<unknown> {
+function editInChannel(state: SenderState, channel: string, id: string, rendered: RenderedMessage): Promise<unknown> {
   const payload = renderPayload(rendered);
-  return state.threads.awake(channel, () => state.api.editMessage(channel, id, bodyOf(payload), payload.files));
+  return state.threads.withUnarchive(channel, () =>
+    state.api.editMessage(channel, id, buildMessageBody(payload), payload.files),
+  );
 }
 
-interface Refused {
+interface FailedAttempt {
   readonly address: Address;
-  readonly rendered: Rendered;
-  readonly attempt: Attempt;
+  readonly rendered: RenderedMessage;
+  readonly attempt: DeliveryAttempt;
 }
 
-/** What the refusal means, unless people can be told another way. */
-async function otherwise(state: State, error: unknown, { address, rendered, attempt }: Refused): Promise<Delivery> {
-  const failure = failureOf(error, attempt);
+/**
+ * Tries to deliver a rejected message through a fallback. Returns the original failure if no fallback applies or
+ * succeeds.
+ */
+async function fallBackOrFail(
+  state: SenderState,
+  error: unknown,
+  { address, rendered, attempt }: FailedAttempt,
+): Promise<DeliveryResult> {
+  const failure = toDeliveryFailure(error, attempt);
   const { log } = state;
-  if (codeOf(error) === CODES.badForm)
+  if (getErrorCode(error) === ERROR_CODES.invalidFormBody)
     log.error('Discord refused the form of a message', { channel: attempt.channel }, error);
-  if (wayRound(error) !== 'answer' && (attempt.what === 'edit' || !isRefused(error))) return failure;
+  if (getFallbackKind(error) !== 'answer' && (attempt.what === 'edit' || !isRejected(error))) return failure;
   try {
-    return (await state.round.answer(address, rendered, failure.reason)) ?? failure;
-  } catch (second) {
-    log.warn('nobody could be told of it directly', { code: codeOf(second) });
+    return (await state.fallbacks.replyViaCommand(address, rendered, failure.reason)) ?? failure;
+  } catch (fallbackError) {
+    log.warn('nobody could be told of it directly', { code: getErrorCode(fallbackError) });
     return failure;
   }
 }
 
-function remember(state: State, { message }: Rendered): void {
+function rememberActions(state: SenderState, { message }: RenderedMessage): void {
   for (const action of message.actions) {
     if (action.confirm !== null || action.ask !== undefined) state.actions.set(action.token, action);
   }

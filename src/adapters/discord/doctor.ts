@@ -1,21 +1,21 @@
 /**
- * What can be asked of Discord before anybody types: token, server, each channel's permissions, the registered commands. Each check
- * that fails says what to click. Owns the order; resolves, never rejects.
+ * `doctor` checks for Discord: the token, the server, the bot's permissions in each channel and the registered
+ * commands. Each failed check explains how to fix the problem. Never rejects.
  */
 import { ChannelType, type APIChannel, type APIGuildMember, type APIRole } from 'discord.js';
 import type { DoctorCheck } from '../../app/context/deps.ts';
-import type { Api } from './api.ts';
-import { codeOf, failureOf, statusOf } from './errors.ts';
-import { inviteUrl, mayMentionAll, missingPermissions } from './permissions.ts';
-import { CODES } from './refusals.ts';
+import type { DiscordApi } from './api.ts';
+import { getErrorCode, toDeliveryFailure, getHttpStatus } from './errors.ts';
+import { buildInviteUrl, canMentionAllRoles, listMissingPermissions } from './permissions.ts';
+import { ERROR_CODES } from './refusals.ts';
 import { NO_SERVER, TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
 import type { CommandJson } from './registration.ts';
-import { differingCommands } from './sync.ts';
-import { findOurs } from './duplicate-commands.ts';
-import { twinsNext, DISCORD_DOCTOR } from '../../messages/discord/doctor.ts';
+import { listOutdatedCommands } from './sync.ts';
+import { fetchOwnCommands } from './duplicate-commands.ts';
+import { formatDuplicateCommandsHint, DISCORD_DOCTOR } from '../../messages/discord/doctor.ts';
 
 export interface CheckDeps {
-  readonly api: Api;
+  readonly api: DiscordApi;
   readonly guildId: string | null;
   readonly channels: readonly ConfiguredChannel[];
   readonly commands: readonly CommandJson[];
@@ -24,16 +24,16 @@ export interface CheckDeps {
 export interface ConfiguredChannel {
   readonly cluster: string;
   readonly channel: string;
-  /** Principals that cards mention there, as the configuration names them. */
+  /** Principals that cards mention in this channel, as written in the configuration. */
   readonly mentioned?: readonly string[];
 }
 
-type State = DoctorCheck['state'];
+type CheckState = DoctorCheck['state'];
 
-/** Where cards and their threads can stand: those of messages, and of announcements. */
-const CARD_TYPES: readonly ChannelType[] = [ChannelType.GuildText, ChannelType.GuildAnnouncement];
+/** Channel types that support cards and their threads: text and announcement channels. */
+const SUPPORTED_CHANNEL_TYPES: readonly ChannelType[] = [ChannelType.GuildText, ChannelType.GuildAnnouncement];
 
-interface Bot {
+interface BotIdentity {
   readonly userId: string;
   readonly applicationId: string;
 }
@@ -42,162 +42,173 @@ export async function checkDiscord(deps: CheckDeps): Promise<readonly DoctorChec
   try {
     const [me, application] = await Promise.all([deps.api.me(), deps.api.application()]);
     const bot = { userId: me.id, applicationId: application.id };
-    const guilds = new Guilds(deps.api, bot);
+    const guilds = new GuildCache(deps.api, bot);
     const [guild, channels, commands] = await Promise.all([
       checkGuild(deps, bot),
       Promise.all(deps.channels.map((each) => checkChannel(deps, bot, guilds, each))),
       checkCommands(deps, bot),
     ]);
     return [
-      check('discord-token', me.username, 'ok', null),
-      check('discord-intents', 'Guilds', 'ok', null),
+      buildCheck('discord-token', me.username, 'ok', null),
+      buildCheck('discord-intents', 'Guilds', 'ok', null),
       ...guild,
       ...channels,
       commands,
-      ...(await checkTwins(deps, bot, guilds.ids())),
+      ...(await checkDuplicateCommands(deps, bot, guilds.ids())),
     ];
   } catch (error) {
-    if (statusOf(error) === 401) return [check('discord-token', 'DISCORD_BOT_TOKEN', 'fail', TOKEN_REFUSED)];
-    return [check('discord-reachable', 'discord.com', 'fail', sayWhy(error, '-'))];
+    if (getHttpStatus(error) === 401) return [buildCheck('discord-token', 'DISCORD_BOT_TOKEN', 'fail', TOKEN_REFUSED)];
+    return [buildCheck('discord-reachable', 'discord.com', 'fail', formatErrorReason(error, '-'))];
   }
 }
 
-async function checkGuild({ api, guildId, channels }: CheckDeps, bot: Bot): Promise<readonly DoctorCheck[]> {
-  if (guildId === null && channels.length === 0) return [check('discord-server', 'none', 'fail', NO_SERVER)];
+async function checkGuild({ api, guildId, channels }: CheckDeps, bot: BotIdentity): Promise<readonly DoctorCheck[]> {
+  if (guildId === null && channels.length === 0) return [buildCheck('discord-server', 'none', 'fail', NO_SERVER)];
   if (guildId === null) return [];
   try {
     const guild = await api.guild(guildId);
-    return [check('discord-server', guild.name, 'ok', null)];
+    return [buildCheck('discord-server', guild.name, 'ok', null)];
   } catch (error) {
     const next =
-      statusOf(error) === 404 || codeOf(error) === CODES.missingAccess
-        ? DISCORD_DOCTOR.notInServer(guildId, inviteUrl(bot.applicationId))
-        : sayWhy(error, guildId);
-    return [check('discord-server', guildId, 'fail', next)];
+      getHttpStatus(error) === 404 || getErrorCode(error) === ERROR_CODES.missingAccess
+        ? DISCORD_DOCTOR.notInServer(guildId, buildInviteUrl(bot.applicationId))
+        : formatErrorReason(error, guildId);
+    return [buildCheck('discord-server', guildId, 'fail', next)];
   }
 }
 
 async function checkChannel(
   { api, guildId }: CheckDeps,
-  bot: Bot,
-  guilds: Guilds,
+  bot: BotIdentity,
+  guilds: GuildCache,
   { cluster, channel: id, mentioned = [] }: ConfiguredChannel,
 ): Promise<DoctorCheck> {
   const target = `${cluster} ${id}`;
-  const failed = (next: string): DoctorCheck => check('discord-channel', target, 'fail', next);
+  const failed = (next: string): DoctorCheck => buildCheck('discord-channel', target, 'fail', next);
   try {
     const channel = await api.getChannel(id);
-    const home = guildOf(channel);
-    if (home === null) return failed(DISCORD_DOCTOR.noServerChannel(id));
-    if (guildId !== null && home !== guildId) return failed(DISCORD_DOCTOR.otherServer(id));
-    if (!CARD_TYPES.includes(channel.type)) {
+    const channelGuildId = getGuildId(channel);
+    if (channelGuildId === null) return failed(DISCORD_DOCTOR.noServerChannel(id));
+    if (guildId !== null && channelGuildId !== guildId) return failed(DISCORD_DOCTOR.otherServer(id));
+    if (!SUPPORTED_CHANNEL_TYPES.includes(channel.type)) {
       return failed(DISCORD_DOCTOR.noTextChannel(id));
     }
-    const { member, roles, ownerId } = await guilds.find(home);
+    const { member, roles, ownerId } = await guilds.find(channelGuildId);
     const overwrites = 'permission_overwrites' in channel ? (channel.permission_overwrites ?? []) : [];
-    const standing = {
-      guildId: home,
+    const permissionContext = {
+      guildId: channelGuildId,
       userId: bot.userId,
       isOwner: ownerId === bot.userId,
       roleIds: member.roles,
       roles,
       overwrites,
     };
-    const missing = missingPermissions(standing);
+    const missing = listMissingPermissions(permissionContext);
     if (missing.length === 0) {
-      const silent = roles.filter((role) => !role.mentionable && mentioned.includes(`discord:role:${role.id}`));
-      if (silent.length === 0 || mayMentionAll(standing)) return check('discord-channel', target, 'ok', null);
-      return check(
+      const unmentionable = roles.filter((role) => !role.mentionable && mentioned.includes(`discord:role:${role.id}`));
+      if (unmentionable.length === 0 || canMentionAllRoles(permissionContext))
+        return buildCheck('discord-channel', target, 'ok', null);
+      return buildCheck(
         'discord-channel',
         target,
         'warn',
-        DISCORD_DOCTOR.notMentionable(silent.map(({ name }) => name).join(', ')),
+        DISCORD_DOCTOR.notMentionable(unmentionable.map(({ name }) => name).join(', ')),
       );
     }
     const name = 'name' in channel && channel.name !== null && channel.name !== undefined ? `#${channel.name}` : id;
     return failed(DISCORD_DOCTOR.allow(name, missing.join(', ')));
   } catch (error) {
-    if (codeOf(error) === CODES.unknownChannel) {
+    if (getErrorCode(error) === ERROR_CODES.unknownChannel) {
       return failed(DISCORD_DOCTOR.noChannel(id));
     }
-    if (codeOf(error) === CODES.missingAccess) {
-      return failed(DISCORD_DOCTOR.hiddenChannel(id, inviteUrl(bot.applicationId)));
+    if (getErrorCode(error) === ERROR_CODES.missingAccess) {
+      return failed(DISCORD_DOCTOR.hiddenChannel(id, buildInviteUrl(bot.applicationId)));
     }
-    return failed(sayWhy(error, id));
+    return failed(formatErrorReason(error, id));
   }
 }
 
-async function checkCommands({ api, guildId, commands }: CheckDeps, bot: Bot): Promise<DoctorCheck> {
+async function checkCommands({ api, guildId, commands }: CheckDeps, bot: BotIdentity): Promise<DoctorCheck> {
   const target = guildId === null ? 'every server' : `server ${guildId}`;
   try {
-    const differing = differingCommands(await api.commands(bot.applicationId, guildId), commands);
-    if (differing.length === 0) return check('discord-commands', target, 'ok', null);
-    return check(
+    const differing = listOutdatedCommands(await api.commands(bot.applicationId, guildId), commands);
+    if (differing.length === 0) return buildCheck('discord-commands', target, 'ok', null);
+    return buildCheck(
       'discord-commands',
       target,
       'warn',
-      DISCORD_DOCTOR.notCurrent(differing.map(({ name }) => name).join(', ')),
+      DISCORD_DOCTOR.outdatedCommands(differing.map(({ name }) => name).join(', ')),
     );
   } catch (error) {
     const next =
-      codeOf(error) === CODES.missingAccess
-        ? DISCORD_DOCTOR.noCommandScope(inviteUrl(bot.applicationId))
-        : sayWhy(error, guildId ?? '-');
-    return check('discord-commands', target, 'fail', next);
+      getErrorCode(error) === ERROR_CODES.missingAccess
+        ? DISCORD_DOCTOR.noCommandScope(buildInviteUrl(bot.applicationId))
+        : formatErrorReason(error, guildId ?? '-');
+    return buildCheck('discord-commands', target, 'fail', next);
   }
 }
 
-/** The same commands for every server and for one are shown twice there. Silent when all is well, or when it can't be seen. */
-async function checkTwins(
+/**
+ * Warns about commands that are registered both globally and in a server, where users see them twice. Reports nothing
+ * if there are no duplicates or the commands cannot be listed.
+ */
+async function checkDuplicateCommands(
   { api, guildId, commands }: CheckDeps,
-  bot: Bot,
-  homes: readonly string[],
+  bot: BotIdentity,
+  channelGuildIds: readonly string[],
 ): Promise<readonly DoctorCheck[]> {
-  const ours = async (scope: string | null): Promise<readonly string[]> => {
-    const found = await findOurs(api, bot.applicationId, scope, commands).catch(() => []);
+  const listOwnNames = async (scope: string | null): Promise<readonly string[]> => {
+    const found = await fetchOwnCommands(api, bot.applicationId, scope, commands).catch(() => []);
     return found.map(({ name }) => name);
   };
-  const everywhere = await ours(null);
-  if (everywhere.length === 0) return [];
-  const servers = guildId === null ? homes : [guildId];
+  const globalNames = await listOwnNames(null);
+  if (globalNames.length === 0) return [];
+  const servers = guildId === null ? channelGuildIds : [guildId];
   const checks = await Promise.all(
     servers.map(async (server) => {
-      const names = (await ours(server)).filter((name) => everywhere.includes(name));
+      const names = (await listOwnNames(server)).filter((name) => globalNames.includes(name));
       if (names.length === 0) return [];
-      return [check('discord-commands-twice', `server ${server}`, 'warn', twinsNext(names, server, guildId))];
+      return [
+        buildCheck(
+          'discord-commands-twice',
+          `server ${server}`,
+          'warn',
+          formatDuplicateCommandsHint(names, server, guildId),
+        ),
+      ];
     }),
   );
   return checks.flat();
 }
 
-interface GuildFacts {
+interface GuildDetails {
   readonly ownerId: string;
   readonly member: APIGuildMember;
   readonly roles: readonly APIRole[];
 }
 
-/** Each server is asked once, however many channels it has. */
-class Guilds {
-  readonly #known = new Map<string, Promise<GuildFacts>>();
-  readonly #api: Api;
-  readonly #bot: Bot;
+/** Fetches the details of each server once, regardless of how many of its channels are checked. */
+class GuildCache {
+  readonly #known = new Map<string, Promise<GuildDetails>>();
+  readonly #api: DiscordApi;
+  readonly #bot: BotIdentity;
 
-  constructor(api: Api, bot: Bot) {
+  constructor(api: DiscordApi, bot: BotIdentity) {
     this.#api = api;
     this.#bot = bot;
   }
 
-  find(id: string): Promise<GuildFacts> {
-    const facts = this.#known.get(id) ?? this.#ask(id);
-    this.#known.set(id, facts);
-    return facts;
+  find(id: string): Promise<GuildDetails> {
+    const details = this.#known.get(id) ?? this.#ask(id);
+    this.#known.set(id, details);
+    return details;
   }
 
   ids(): readonly string[] {
     return [...this.#known.keys()];
   }
 
-  async #ask(id: string): Promise<GuildFacts> {
+  async #ask(id: string): Promise<GuildDetails> {
     const [guild, member, roles] = await Promise.all([
       this.#api.guild(id),
       this.#api.member(id, this.#bot.userId),
@@ -207,14 +218,14 @@ class Guilds {
   }
 }
 
-function guildOf(channel: APIChannel): string | null {
+function getGuildId(channel: APIChannel): string | null {
   return 'guild_id' in channel ? (channel.guild_id ?? null) : null;
 }
 
-function sayWhy(error: unknown, channel: string): string {
-  return failureOf(error, { what: 'post', channel, thread: null }).reason;
+function formatErrorReason(error: unknown, channel: string): string {
+  return toDeliveryFailure(error, { what: 'post', channel, thread: null }).reason;
 }
 
-function check(id: string, target: string, state: State, next: string | null): DoctorCheck {
+function buildCheck(id: string, target: string, state: CheckState, next: string | null): DoctorCheck {
   return { id, target, state, next };
 }

@@ -1,37 +1,37 @@
 /**
- * Commands that stand in Discord twice, for every server and for one: people then see each of them twice. Owns finding them and taking
- * one set away. What another program registered under other names is left alone.
+ * Finds and removes Lockstep's commands in one scope. Commands that are registered both globally and in a server appear
+ * twice.
  */
 import type { APIApplicationCommand } from 'discord.js';
-import type { Api } from './api.ts';
+import type { DiscordApi } from './api.ts';
 import type { CommandJson } from './registration.ts';
-import { keyOf } from './sync.ts';
+import { getCommandKey } from './sync.ts';
 
-/** Every server, or one by its id. */
-export type Scope = string | null;
+/** Where commands are registered: a server ID, or null for global commands. */
+export type CommandScope = string | null;
 
-type Ask = Pick<Api, 'commands' | 'deleteCommand'>;
+type CommandApi = Pick<DiscordApi, 'commands' | 'deleteCommand'>;
 
-/** Ours that stand in that scope. Rejects with what the library throws. */
-export async function findOurs(
-  api: Pick<Ask, 'commands'>,
+/** Lists Lockstep's commands in the scope, ignoring commands with other names. Rejects with discord.js errors. */
+export async function fetchOwnCommands(
+  api: Pick<CommandApi, 'commands'>,
   application: string,
-  scope: Scope,
-  wanted: readonly CommandJson[],
+  scope: CommandScope,
+  definitions: readonly CommandJson[],
 ): Promise<readonly APIApplicationCommand[]> {
-  const ours = new Set(wanted.map(keyOf));
-  const there = await api.commands(application, scope);
-  return there.filter((command) => ours.has(keyOf(command)));
+  const ownKeys = new Set(definitions.map(getCommandKey));
+  const registered = await api.commands(application, scope);
+  return registered.filter((command) => ownKeys.has(getCommandKey(command)));
 }
 
-/** Names of what was taken away. Rejects with what the library throws. */
-export async function clearOurs(
-  api: Ask,
+/** Deletes Lockstep's commands from the scope and returns their names. Rejects with discord.js errors. */
+export async function deleteOwnCommands(
+  api: CommandApi,
   application: string,
-  scope: Scope,
-  wanted: readonly CommandJson[],
+  scope: CommandScope,
+  definitions: readonly CommandJson[],
 ): Promise<readonly string[]> {
-  const found = await findOurs(api, application, scope, wanted);
+  const found = await fetchOwnCommands(api, application, scope, definitions);
   for (const { id } of found) await api.deleteCommand(application, scope, id);
   return found.map(({ name }) => name);
 }

@@ -1,73 +1,79 @@
 /**
- * What Discord or the network answered → what becomes of the message, with a reason that a person can act on. Pure. What Discord's own
- * numbers mean stands in `refusals.ts`; one that is not known there is shown as it is, and tried again. Texts of Discord's own are
- * kept short: an answer may repeat what was sent.
+ * Classifies Discord and network errors as delivery failures with an actionable reason. Known error codes are listed in
+ * `error-codes.ts`; an unknown code is shown as is and retried. Discord's error text is truncated because it may echo
+ * the request.
  */
 import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
-import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../chat-common/cut.ts';
-import { passing, type Failure } from '../chat-common/refusals.ts';
-import { REFUSALS, type WayRound } from './refusals.ts';
-import { TOKEN_REFUSED, type Attempt } from '../../messages/discord/refusals.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { transientFailure, type DeliveryFailure } from '../chat-common/refusals.ts';
+import { ERROR_RULES, type FallbackKind } from './refusals.ts';
+import { TOKEN_REFUSED, type DeliveryAttempt } from '../../messages/discord/refusals.ts';
 import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
-/** Discord refuses a good token now and then (discord.js#10958), and counts what comes with a bad one: soon, not at once. */
-const TOKEN_PAUSE_MS = 5_000;
+/**
+ * Retry delay after a 401. Discord occasionally rejects a valid token (discord.js#10958), but it also counts invalid
+ * requests, so the retry is not immediate.
+ */
+const TOKEN_RETRY_DELAY_MS = 5_000;
 
-/** Discord's own number of what is wrong, or null when the answer had none. */
-export function codeOf(error: unknown): number | null {
+/** Returns Discord's JSON error code, or null if the response had none. */
+export function getErrorCode(error: unknown): number | null {
   return error instanceof DiscordAPIError && typeof error.code === 'number' ? error.code : null;
 }
 
-export function statusOf(error: unknown): number | null {
+export function getHttpStatus(error: unknown): number | null {
   return error instanceof DiscordAPIError || error instanceof HTTPError ? error.status : null;
 }
 
-/** Another way to tell the same people; null when there is none. */
-export function wayRound(error: unknown): WayRound | null {
-  return REFUSALS.get(codeOf(error) ?? -1)?.round ?? null;
+/** Returns the fallback that applies to the error, or null if there is none. */
+export function getFallbackKind(error: unknown): FallbackKind | null {
+  return ERROR_RULES.get(getErrorCode(error) ?? -1)?.fallback ?? null;
 }
 
-/** Discord took nothing, and will not by itself: also with a number that nobody has heard of. */
-export function isRefused(error: unknown): boolean {
-  const code = codeOf(error);
-  const status = statusOf(error) ?? 0;
-  return code !== null && status >= 400 && status < 500 && status !== 429 && REFUSALS.get(code)?.kind !== 'retry';
+/**
+ * Whether Discord rejected the request with a client error that is not known to be transient. Unknown error codes count
+ * as rejections.
+ */
+export function isRejected(error: unknown): boolean {
+  const code = getErrorCode(error);
+  const status = getHttpStatus(error) ?? 0;
+  return code !== null && status >= 400 && status < 500 && status !== 429 && ERROR_RULES.get(code)?.kind !== 'retry';
 }
 
-export function failureOf(error: unknown, attempt: Attempt): Failure {
+export function toDeliveryFailure(error: unknown, attempt: DeliveryAttempt): DeliveryFailure {
   if (error instanceof RateLimitError) {
-    const wait = Math.max(error.retryAfter, error.timeToReset, 1000);
-    return passing(DISCORD_CONNECTION.rateLimit(Math.ceil(wait / 1000)), wait);
+    const waitMs = Math.max(error.retryAfter, error.timeToReset, 1000);
+    return transientFailure(DISCORD_CONNECTION.rateLimit(Math.ceil(waitMs / 1000)), waitMs);
   }
-  const status = statusOf(error);
-  if (status === 401) return passing(TOKEN_REFUSED, TOKEN_PAUSE_MS);
-  const code = codeOf(error);
-  const known = REFUSALS.get(code ?? -1);
-  if (known !== undefined) {
-    const reason = known.says(attempt);
-    return known.kind === 'retry' ? passing(reason) : { kind: known.kind, reason };
+  const status = getHttpStatus(error);
+  if (status === 401) return transientFailure(TOKEN_REFUSED, TOKEN_RETRY_DELAY_MS);
+  const code = getErrorCode(error);
+  const rule = ERROR_RULES.get(code ?? -1);
+  if (rule !== undefined) {
+    const reason = rule.formatReason(attempt);
+    return rule.kind === 'retry' ? transientFailure(reason) : { kind: rule.kind, reason };
   }
   if (status === 429 || (status !== null && status >= 500)) {
-    return passing(DISCORD_CONNECTION.status(status));
+    return transientFailure(DISCORD_CONNECTION.status(status));
   }
   if (status !== null && code === null) {
-    return passing(DISCORD_CONNECTION.proxyStatus(status));
+    return transientFailure(DISCORD_CONNECTION.proxyStatus(status));
   }
-  if (status !== null) return passing(refused(error, status));
-  return passing(DISCORD_CONNECTION.unreachable(describeCause(error)));
+  if (status !== null) return transientFailure(formatUnknownError(error, status));
+  return transientFailure(DISCORD_CONNECTION.unreachable(formatCause(error)));
 }
 
-function refused(error: unknown, status: number): string {
+function formatUnknownError(error: unknown, status: number): string {
   const message = error instanceof Error ? error.message.split('\n')[0] : '';
-  const words = cut(visibleLine(message ?? ''), 200);
-  return DISCORD_CONNECTION.unknownRefusal(status, codeOf(error), words);
+  const detail = truncate(toVisibleLine(message ?? ''), 200);
+  return DISCORD_CONNECTION.unknownError(status, getErrorCode(error), detail);
 }
 
-/** Where it can't be told from the status: the network's own word. */
-function describeCause(error: unknown): string {
+/** Formats the underlying network error, for failures without an HTTP status. */
+function formatCause(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown error';
   const inner = error.cause instanceof Error ? error.cause : error;
   const code = 'code' in inner && typeof inner.code === 'string' ? inner.code : inner.name;
-  return cut(visibleLine(`${code}: ${inner.message}`.replace(/\.$/, '')), 200);
+  return truncate(toVisibleLine(`${code}: ${inner.message}`.replace(/\.$/, '')), 200);
 }

@@ -1,65 +1,65 @@
 /**
- * The one escaper for Discord: text that somebody else wrote can't format, mention, link, quote, break out of a fence, or hide.
- * Pure. Whatever is invisible becomes visible first (`chat/visible`); a backslash before a sign shows the sign
- * (https://support.discord.com/hc/articles/210298617). Pings are switched off besides, by `allowed_mentions`.
+ * Escapes untrusted text for Discord so that it cannot format, mention, link, quote, close a code fence or hide
+ * content. Invisible characters are first made visible, then markup characters are escaped with a backslash
+ * (https://support.discord.com/hc/articles/210298617). `allowed_mentions` separately suppresses notifications.
  */
-import { visibleLine, visibleLines } from '../../chat/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
 
-/** Looks like a backtick and opens nothing. */
-const QUIET_TICK = '\u02cb';
+/** A character that looks like a backtick but has no meaning in markdown. */
+const BACKTICK_LOOKALIKE = '\u02cb';
 const MARKUP = /[\\*_~`|<[\]@]/g;
 const SCHEME = /:(?=\/\/)/g;
-/** Discord makes cards of these even without a scheme. */
+/** Discord expands these invite links into previews even without a URL scheme. */
 const INVITE = /(discord(?:app)?\.(?:gg|com|new|gift|media|dev))\//gi;
-/** Headings, small print, quotes and lists, at the beginning of a line alone. */
+/** Markup that is only recognized at the start of a line: headings, subtext, quotes and lists. */
 const LINE_START = /^(\s*)(#{1,3}(?=\s|$)|-#|>|[-+](?=\s|$))/;
 const NUMBERED = /^(\s*\d+)\.(?=\s|$)/;
 
-/** One line of plain text. The result may be put between other parts of a line; `guardLine` finishes the line. */
+/** Escapes text for use within a line. Pass the assembled line through `escapeLineStart` afterward. */
 export function escapeText(text: string): string {
-  return visibleLine(text).replace(MARKUP, '\\$&').replace(SCHEME, '\\:').replace(INVITE, '$1\\/');
+  return toVisibleLine(text).replace(MARKUP, '\\$&').replace(SCHEME, '\\:').replace(INVITE, '$1\\/');
 }
 
-/** A line made of escaped parts: what stands at its beginning starts no heading, quote or list. */
-export function guardLine(line: string): string {
+/** Escapes the start of an assembled line so that it does not begin a heading, quote or list. */
+export function escapeLineStart(line: string): string {
   return line.replace(LINE_START, '$1\\$2').replace(NUMBERED, '$1\\.');
 }
 
-/** A whole line by itself. */
+/** Escapes text that forms a complete line. */
 export function escapeLine(text: string): string {
-  return guardLine(escapeText(text));
+  return escapeLineStart(escapeText(text));
 }
 
-/** Words in code style: nothing in them acts, and the style can't be closed from within. */
-export function monoText(text: string): string {
-  const shown = visibleLine(text).replaceAll('`', QUIET_TICK);
-  return shown.trim() === '' ? '' : `\`${shown}\``;
+/** Formats text as inline code. Backticks are replaced so that the text cannot close the code span. */
+export function formatInlineCode(text: string): string {
+  const visible = toVisibleLine(text).replaceAll('`', BACKTICK_LOOKALIKE);
+  return visible.trim() === '' ? '' : `\`${visible}\``;
 }
 
-/** Words in bold: the marks stand beside what is no blank, and blanks around them stay. */
-export function boldText(text: string): string {
+/** Formats text in bold. Leading and trailing whitespace stays outside the markers, as markdown requires. */
+export function formatBold(text: string): string {
   const inner = escapeText(text);
-  const words = inner.trim();
-  return words === '' ? inner : inner.replace(words, () => `**${words}**`);
+  const trimmed = inner.trim();
+  return trimmed === '' ? inner : inner.replace(trimmed, () => `**${trimmed}**`);
 }
 
-/** Lines for a fence: no run of three backticks is left that could close it. */
-export function fenceLines(text: string): readonly string[] {
-  return visibleLines(text.replace(/\n+$/, '')).map(quietTicks);
+/** Splits text into lines for a code fence, replacing any run of three or more backticks that could close the fence. */
+export function toFenceLines(text: string): readonly string[] {
+  return toVisibleLines(text.replace(/\n+$/, '')).map(replaceFenceMarkers);
 }
 
-function quietTicks(line: string): string {
-  return line.replace(/`{3,}/g, (run) => QUIET_TICK.repeat(run.length));
+function replaceFenceMarkers(line: string): string {
+  return line.replace(/`{3,}/g, (run) => BACKTICK_LOOKALIKE.repeat(run.length));
 }
 
-/** What a reader sees of escaped text, for the name of a thread. */
-export function unescape(text: string): string {
+/** Removes backslash escapes, to derive a thread name from a posted message. */
+export function unescapeMarkdown(text: string): string {
   return text.replace(/\\([^0-9A-Za-z\s])/g, '$1');
 }
 
-/** `cut` for text that is escaped: no lone backslash is left behind. */
-export function cutEscaped(text: string, length: number): string {
+/** Truncates escaped text without leaving a dangling backslash. */
+export function truncateEscaped(text: string, length: number): string {
   if (text.length <= length) return text;
-  const short = text.slice(0, Math.max(0, length - 1)).replace(/[\ud800-\udbff]$/, '');
-  return `${short.replace(/(?<!\\)((?:\\\\)*)\\$/, '$1')}…`;
+  const truncated = text.slice(0, Math.max(0, length - 1)).replace(/[\ud800-\udbff]$/, '');
+  return `${truncated.replace(/(?<!\\)((?:\\\\)*)\\$/, '$1')}…`;
 }

@@ -1,103 +1,116 @@
 /**
- * To one person, and round a channel where the bot may not write: the token of the person's own command, at last a direct message.
- * Slash commands work whatever the bot's permissions are (https://github.com/discord/discord-api-docs/discussions/2330). Owns the
- * order, and what is said about it.
+ * Private replies, and fallbacks for channels where the bot cannot post. The interaction token of the user's command is
+ * tried first, then a direct message. Slash commands work regardless of the bot's channel permissions
+ * (https://github.com/discord/discord-api-docs/discussions/2330).
  */
 import { message, text } from '../../chat/build.ts';
-import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../chat-common/bounded.ts';
-import type { Api } from './api.ts';
-import { bodyOf } from './body.ts';
-import { codeOf } from './errors.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import type { DiscordApi } from './api.ts';
+import { buildMessageBody } from './body.ts';
+import { getErrorCode } from './errors.ts';
 import { renderPayload } from './render.ts';
 import type { Replies, Reply } from './replies.ts';
-import type { Spot } from './threads.ts';
+import type { PostedMessage } from './threads.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
-export interface WaysRound {
-  /** Seen by that person alone; null when it has to be said in the open, to them by name. */
-  whisper(address: Address, rendered: Rendered): Promise<Delivery | null>;
-  /** Through a recent command there, else directly to whoever gave it; `why` is what the channel refused. Null when nobody did. */
-  answer(address: Address, rendered: Rendered, why: string): Promise<Delivery | null>;
-  /** Null when that message came no such way, or its token has died. */
-  edit(id: string, rendered: Rendered): Promise<Delivery | null>;
-  /** Whose private answer that message was. */
-  personOf(id: string): string | null;
+export interface Fallbacks {
+  /**
+   * Sends an ephemeral reply. Returns null if that is not possible, in which case the caller posts publicly and
+   * mentions the user.
+   */
+  sendPrivately(address: Address, rendered: RenderedMessage): Promise<DeliveryResult | null>;
+  /**
+   * Replies through a recent command in the channel, or else by direct message to the user who ran that command.
+   * `failureReason` explains why the normal post failed. Returns null if there is no such command.
+   */
+  replyViaCommand(address: Address, rendered: RenderedMessage, failureReason: string): Promise<DeliveryResult | null>;
+  /**
+   * Edits a message that was sent through an interaction. Returns null if the message was sent another way or the
+   * interaction token has expired.
+   */
+  edit(id: string, rendered: RenderedMessage): Promise<DeliveryResult | null>;
+  /** Returns the ID of the user who received the message as a private reply, or null if it was not a private reply. */
+  getRecipient(id: string): string | null;
 }
 
-interface WaysRoundDeps {
-  readonly api: Pick<Api, 'openDirect' | 'createMessage'>;
+interface FallbackDeps {
+  readonly api: Pick<DiscordApi, 'openDirect' | 'createMessage'>;
   readonly replies: Replies;
   readonly log: Log;
-  readonly spots: Bounded<Spot>;
+  readonly postedMessages: BoundedMap<PostedMessage>;
 }
 
-const MOST_KNOWN = 2000;
+const MAX_TRACKED_REPLIES = 2000;
 
-interface Way {
+interface SentReply {
   readonly reply: Reply;
   readonly isPrivate: boolean;
 }
 
-export function createWaysRound({ api, replies, log, spots }: WaysRoundDeps): WaysRound {
-  const ways = createBounded<Way>(MOST_KNOWN);
+export function createFallbacks({ api, replies, log, postedMessages }: FallbackDeps): Fallbacks {
+  const sentReplies = createBoundedMap<SentReply>(MAX_TRACKED_REPLIES);
 
-  async function directly(user: string, { message: given, data }: Rendered, why: string): Promise<Delivery> {
+  async function sendDirectMessage(
+    user: string,
+    { message: original, data }: RenderedMessage,
+    failureReason: string,
+  ): Promise<DeliveryResult> {
     const { id: channel } = await api.openDirect(user);
     const note = {
       kind: 'note',
-      parts: [{ kind: 'plain', text: DISCORD_DELIVERY.elsewhere(why) }],
+      parts: [{ kind: 'plain', text: DISCORD_DELIVERY.sentHereInstead(failureReason) }],
     } as const;
-    const payload = renderPayload({ message: { ...given, blocks: [...given.blocks, note] }, data });
-    const sent = await api.createMessage(channel, bodyOf(payload), []);
-    spots.set(sent.id, { channel, summary: given.summary });
+    const payload = renderPayload({ message: { ...original, blocks: [...original.blocks, note] }, data });
+    const sent = await api.createMessage(channel, buildMessageBody(payload), []);
+    postedMessages.set(sent.id, { channel, summary: original.summary });
     return { kind: 'delivered', externalId: sent.id };
   }
 
   return {
-    async whisper(address, rendered) {
+    async sendPrivately(address, rendered) {
       const reply = replies.find(address);
       if (reply === null) return null;
       try {
-        const id = await reply.say(renderPayload(rendered));
-        ways.set(id, { reply, isPrivate: true });
+        const id = await reply.sendPrivately(renderPayload(rendered));
+        sentReplies.set(id, { reply, isPrivate: true });
         return { kind: 'delivered', externalId: id };
       } catch (error) {
-        log.warn('a private answer was refused and is given in the channel', { code: codeOf(error) });
+        log.warn('a private answer was refused and is given in the channel', { code: getErrorCode(error) });
         return null;
       }
     },
-    async answer(address, rendered, why) {
-      const reply = replies.near(address);
+    async replyViaCommand(address, rendered, failureReason) {
+      const reply = replies.findRecent(address);
       if (reply === null) return null;
       if (reply.isLive()) {
         try {
-          const reason = message(DISCORD_DELIVERY.mayNotWrite(), 'warning', [text(why)]);
-          const id = await reply.sayOpenly(renderPayload(rendered), renderPayload({ message: reason, data: null }));
-          ways.set(id, { reply, isPrivate: false });
+          const reason = message(DISCORD_DELIVERY.mayNotWrite(), 'warning', [text(failureReason)]);
+          const id = await reply.sendPublicly(renderPayload(rendered), renderPayload({ message: reason, data: null }));
+          sentReplies.set(id, { reply, isPrivate: false });
           log.warn('answered through the command itself: the bot may not write there', { channel: address.channel });
           return { kind: 'delivered', externalId: id };
         } catch (error) {
-          log.warn('a command could not be answered; its person is told directly', { code: codeOf(error) });
+          log.warn('a command could not be answered; its person is told directly', { code: getErrorCode(error) });
         }
       }
-      return rendered.interim === true ? null : directly(reply.user, rendered, why);
+      return rendered.interim === true ? null : sendDirectMessage(reply.user, rendered, failureReason);
     },
     async edit(id, rendered) {
-      const way = ways.get(id);
-      if (way === undefined || !way.reply.isLive()) return null;
+      const sentReply = sentReplies.get(id);
+      if (sentReply === undefined || !sentReply.reply.isLive()) return null;
       try {
-        await way.reply.edit(id, renderPayload(rendered));
+        await sentReply.reply.edit(id, renderPayload(rendered));
         return { kind: 'delivered', externalId: id };
       } catch (error) {
-        log.warn('an answer can not be changed through its command any more', { code: codeOf(error) });
+        log.warn('an answer can not be changed through its command any more', { code: getErrorCode(error) });
         return null;
       }
     },
-    personOf(id) {
-      const way = ways.get(id);
-      return way?.isPrivate === true ? way.reply.user : null;
+    getRecipient(id) {
+      const sentReply = sentReplies.get(id);
+      return sentReply?.isPrivate === true ? sentReply.reply.user : null;
     },
   };
 }

@@ -1,39 +1,39 @@
 /**
- * A message as it is; when Discord refuses its files, without them, and the message says why; when it refuses the form, as one line
- * with its buttons. Rejects with the last refusal.
+ * Sends a message and retries with less content if Discord rejects it. Rejected files are dropped and the reason is
+ * added to the message. A rejected body is reduced to the summary line and the buttons. Rejects with the last error.
  */
-import type { Rendered } from '../../ports/chat.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { insist } from '../chat-common/insist.ts';
-import { codeOf, failureOf, wayRound } from './errors.ts';
-import type { Attempt } from '../../messages/discord/refusals.ts';
+import { sendWithFallback } from '../chat-common/insist.ts';
+import { getErrorCode, toDeliveryFailure, getFallbackKind } from './errors.ts';
+import type { DeliveryAttempt } from '../../messages/discord/refusals.ts';
 
-export function sendFitting<T>(
-  { log, attempt }: { readonly log: Log; readonly attempt: Attempt },
-  rendered: Rendered,
-  send: (rendered: Rendered) => Promise<T>,
+export function sendWithSizeFallback<T>(
+  { log, attempt }: { readonly log: Log; readonly attempt: DeliveryAttempt },
+  rendered: RenderedMessage,
+  send: (rendered: RenderedMessage) => Promise<T>,
 ): Promise<T> {
-  return insist(rendered, send, (given, error) => {
-    const less = lessOf(given, error, attempt);
-    if (less !== null)
-      log.warn('Discord refused a part of a message; it is sent without that', { code: codeOf(error) });
-    return less;
+  return sendWithFallback(rendered, send, (attempted, error) => {
+    const reduced = reduceMessage(attempted, error, attempt);
+    if (reduced !== null)
+      log.warn('Discord refused a part of a message; it is sent without that', { code: getErrorCode(error) });
+    return reduced;
   });
 }
 
-function lessOf(rendered: Rendered, error: unknown, attempt: Attempt): Rendered | null {
+function reduceMessage(rendered: RenderedMessage, error: unknown, attempt: DeliveryAttempt): RenderedMessage | null {
   const { message, data, files = [] } = rendered;
-  const { kind, reason } = failureOf(error, attempt);
-  // A missing permission may be the one for files.
+  const { kind, reason } = toDeliveryFailure(error, attempt);
+  // The missing permission may be Attach Files, so retry without the files.
   if (files.length > 0 && kind === 'blocked') {
     const names = files.map(({ name }) => name).join(', ');
-    const told = { kind: 'plain', text: `Left out: ${names}. ${reason}` } as const;
+    const notice = { kind: 'plain', text: `Left out: ${names}. ${reason}` } as const;
     return {
       ...rendered,
-      message: { ...message, blocks: [...message.blocks, { kind: 'note', parts: [told] }] },
+      message: { ...message, blocks: [...message.blocks, { kind: 'note', parts: [notice] }] },
       files: [],
     };
   }
-  if (wayRound(error) !== 'smaller' || message.blocks.length === 0) return null;
+  if (getFallbackKind(error) !== 'smaller' || message.blocks.length === 0) return null;
   return { ...rendered, message: { ...message, blocks: [] }, data };
 }

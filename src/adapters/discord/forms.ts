@@ -1,53 +1,63 @@
 /**
- * Modals ⇄ commands: the form of a command typed with nothing behind it, and the words that a button asks for. Owns the ids of
- * forms and their fields. Pure; the choices of a list come in as values.
+ * Builds Discord modals and parses their submissions. There are two kinds: the form for a command that was entered
+ * without arguments, and the text prompt that a button opens.
  */
 import { LabelBuilder, ModalBuilder, StringSelectMenuBuilder, TextInputBuilder, TextInputStyle } from 'discord.js';
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
-import type { Ask } from '../../chat/message.ts';
-import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../chat-common/cut.ts';
-import { givenIn, hasForm, LONGEST_TEXT, offered } from '../chat-common/forms.ts';
-import { stepId, readStep } from './buttons.ts';
-import { COMPONENT } from './limits.ts';
+import type { InputPrompt } from '../../chat/message.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
+import { toCustomId, parseCustomId } from './buttons.ts';
+import { COMPONENT_LIMITS } from './limits.ts';
 
-const FORM = 'form:';
-const WORDS_FIELD = 'words';
+const FORM_ID_PREFIX = 'form:';
+const TEXT_FIELD_ID = 'words';
 
-/** What a submitted modal stands for. */
-export type Submitted =
+/** The command or button action that a submitted modal belongs to. */
+export type FormSubmission =
   | { readonly kind: 'command'; readonly name: string }
   | { readonly kind: 'press'; readonly token: string }
   | { readonly kind: 'unknown' };
 
-/** A command asks by its form when nothing at all was typed behind it. */
-export function wantsForm(command: CommandShape, given: Given): boolean {
-  return hasForm(command) && Object.keys(given).length === 0;
+/** Whether to open the command's form, which happens when the command was entered without arguments. */
+export function shouldOpenForm(command: CommandShape, args: Given): boolean {
+  return hasForm(command) && Object.keys(args).length === 0;
 }
 
-/** `choices` by the parameter's name, for those whose values the app knows; without any a text is typed. */
-export function commandForm(command: CommandShape, choices: Readonly<Record<string, readonly Choice[]>>): ModalBuilder {
-  const fields = (command.form ?? []).slice(0, COMPONENT.modalParts).flatMap((name) => {
+/**
+ * Builds the modal for a command. `choices` holds the select menu options by parameter name; a parameter without
+ * options gets a text input.
+ */
+export function buildCommandForm(
+  command: CommandShape,
+  choices: Readonly<Record<string, readonly Choice[]>>,
+): ModalBuilder {
+  const fields = (command.form ?? []).slice(0, COMPONENT_LIMITS.modalParts).flatMap((name) => {
     const param = command.params[name];
-    return param === undefined ? [] : [fieldOf(name, param, choices[name] ?? [])];
+    return param === undefined ? [] : [buildField(name, param, choices[name] ?? [])];
   });
   return new ModalBuilder()
-    .setCustomId(`${FORM}${command.name}`)
-    .setTitle(cut(`/lxd ${command.name}`, COMPONENT.modalTitle))
+    .setCustomId(`${FORM_ID_PREFIX}${command.name}`)
+    .setTitle(truncate(`/lxd ${command.name}`, COMPONENT_LIMITS.modalTitle))
     .addLabelComponents(...fields);
 }
 
-function fieldOf(name: string, param: Param, choices: readonly Choice[]): LabelBuilder {
+function buildField(name: string, param: Param, choices: readonly Choice[]): LabelBuilder {
   const label = new LabelBuilder()
-    .setLabel(cut(name, COMPONENT.label))
-    .setDescription(cut(param.help, COMPONENT.labelDescription));
-  const listed = listOf(param, choices);
-  if (listed.length === 0) {
+    .setLabel(truncate(name, COMPONENT_LIMITS.label))
+    .setDescription(truncate(param.help, COMPONENT_LIMITS.labelDescription));
+  const options = listMenuOptions(param, choices);
+  if (options.length === 0) {
     const style = param.type.kind === 'text' ? TextInputStyle.Paragraph : TextInputStyle.Short;
     return label.setTextInputComponent(
-      new TextInputBuilder().setCustomId(name).setStyle(style).setRequired(param.required).setMaxLength(LONGEST_TEXT),
+      new TextInputBuilder()
+        .setCustomId(name)
+        .setStyle(style)
+        .setRequired(param.required)
+        .setMaxLength(MAX_TEXT_INPUT_LENGTH),
     );
   }
   return label.setStringSelectMenuComponent(
@@ -56,57 +66,60 @@ function fieldOf(name: string, param: Param, choices: readonly Choice[]): LabelB
       .setRequired(param.required)
       .setMinValues(param.required ? 1 : 0)
       .setMaxValues(1)
-      .addOptions(...listed),
+      .addOptions(...options),
   );
 }
 
-/** A list that would be cut is typed instead. */
-function listOf(param: Param, choices: readonly Choice[]): readonly Choice[] {
-  const all = offered(param, choices, COMPONENT.selectOptionValue);
-  if (all.length > COMPONENT.selectOptions) return [];
+/**
+ * Lists the select menu options for a parameter. Returns none if they exceed Discord's limit, so that a text input is
+ * shown instead of an incomplete menu.
+ */
+function listMenuOptions(param: Param, choices: readonly Choice[]): readonly Choice[] {
+  const all = listSelectOptions(param, choices, COMPONENT_LIMITS.selectOptionValue);
+  if (all.length > COMPONENT_LIMITS.selectOptions) return [];
   return all.map(({ label, value }) => ({
-    label: cut(visibleLine(label), COMPONENT.selectOptionLabel) || value,
+    label: truncate(toVisibleLine(label), COMPONENT_LIMITS.selectOptionLabel) || value,
     value,
   }));
 }
 
-export function askForm(
+export function buildPromptForm(
   step: { readonly kind: 'ask'; readonly required: boolean; readonly token: string },
-  ask: Ask,
+  ask: InputPrompt,
 ): ModalBuilder {
-  const title = cut(visibleLine(ask.title).trim(), COMPONENT.modalTitle);
-  const label = cut(visibleLine(ask.label).trim(), COMPONENT.label);
+  const title = truncate(toVisibleLine(ask.title).trim(), COMPONENT_LIMITS.modalTitle);
+  const label = truncate(toVisibleLine(ask.label).trim(), COMPONENT_LIMITS.label);
   return new ModalBuilder()
-    .setCustomId(stepId(step))
+    .setCustomId(toCustomId(step))
     .setTitle(title === '' ? 'Lockstep' : title)
     .addLabelComponents(
       new LabelBuilder()
         .setLabel(label === '' ? 'Words' : label)
         .setTextInputComponent(
           new TextInputBuilder()
-            .setCustomId(WORDS_FIELD)
+            .setCustomId(TEXT_FIELD_ID)
             .setStyle(TextInputStyle.Paragraph)
             .setRequired(step.required)
-            .setMaxLength(LONGEST_TEXT),
+            .setMaxLength(MAX_TEXT_INPUT_LENGTH),
         ),
     );
 }
 
-export function readSubmitted(customId: string): Submitted {
-  if (customId.startsWith(FORM)) return { kind: 'command', name: customId.slice(FORM.length) };
-  const step = readStep(customId);
+export function parseFormSubmission(customId: string): FormSubmission {
+  if (customId.startsWith(FORM_ID_PREFIX)) return { kind: 'command', name: customId.slice(FORM_ID_PREFIX.length) };
+  const step = parseCustomId(customId);
   return step.kind === 'ask' ? { kind: 'press', token: step.token } : { kind: 'unknown' };
 }
 
-/** Fields as submitted, by their id. A list gives its chosen values. */
-export function formFields(command: CommandShape, fields: ReadonlyMap<string, string | readonly string[]>): Given {
-  const given = [...fields].map(
+/** Converts submitted modal fields to command arguments. A select menu contributes its first selected value. */
+export function toFormArgs(command: CommandShape, fields: ReadonlyMap<string, string | readonly string[]>): Given {
+  const args = [...fields].map(
     ([name, value]) => [name, typeof value === 'string' ? value : (value[0] ?? '')] as const,
   );
-  return givenIn(command, given);
+  return toCommandArgs(command, args);
 }
 
-export function askedWords(fields: ReadonlyMap<string, string | readonly string[]>): string | null {
-  const value = fields.get(WORDS_FIELD);
+export function readPromptText(fields: ReadonlyMap<string, string | readonly string[]>): string | null {
+  const value = fields.get(TEXT_FIELD_ID);
   return typeof value === 'string' && value.trim() !== '' ? value.trim() : null;
 }

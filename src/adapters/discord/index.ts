@@ -1,60 +1,63 @@
 /**
- * Discord as a chat of Lockstep: assembles the parts of this folder behind the contract of `app/surface`. Loaded only when a token is
- * configured. Owns what is done at start and stop, and in which order.
+ * The Discord chat adapter. Wires the modules of this folder into a `ChatAdapter` and controls the startup and shutdown
+ * order. Loaded only when a Discord token is configured.
  */
 import { setMaxListeners } from 'node:events';
 import { Events, Status, type Client } from 'discord.js';
-import type { CommandShape, ChatAdapter, Surface } from '../../app/inbound/chat-api.ts';
+import type { CommandShape, ChatAdapter, ChatApi } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import { createBounded } from '../chat-common/bounded.ts';
-import { createApi, type Api, type RestOptions } from './api.ts';
+import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createApi, type DiscordApi, type RestOptions } from './api.ts';
 import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { createConnection, type ConnectOptions } from './connect.ts';
-import { createDelivering } from './deliver.ts';
-import { failureOf } from './errors.ts';
-import { createListening, listen, type IngressDeps, type Listening } from './ingress.ts';
+import { createMessageSender } from './deliver.ts';
+import { toDeliveryFailure } from './errors.ts';
+import { createListener, listen, type ListenerDeps, type Listener } from './ingress.ts';
 import { createReplies } from './replies.ts';
-import { registrationJson } from './registration.ts';
-import { rolesNow } from './roles-now.ts';
-import { syncCommands, type Synced } from './sync.ts';
-import { clearOurs, findOurs, type Scope } from './duplicate-commands.ts';
-import { twinsNext } from '../../messages/discord/doctor.ts';
-import { createWhereabouts } from './channel-resolver.ts';
+import { buildRegistrationJson } from './registration.ts';
+import { fetchCurrentRoles } from './roles-now.ts';
+import { syncCommands, type SyncResult } from './sync.ts';
+import { deleteOwnCommands, fetchOwnCommands, type CommandScope } from './duplicate-commands.ts';
+import { formatDuplicateCommandsHint } from '../../messages/discord/doctor.ts';
+import { createChannelResolver } from './channel-resolver.ts';
 
 export interface DiscordOptions {
   readonly token: string;
-  /** The one server that commands are taken from and registered in; null for every server that has a configured channel. */
+  /**
+   * The only server in which commands are registered and accepted. If null, commands are accepted from every server
+   * that has a configured channel.
+   */
   readonly guildId: string | null;
-  /** Read at each use, since the configuration may be reloaded. */
+  /** Read on every use, because the configuration can be reloaded. */
   readonly channels: readonly ConfiguredChannel[];
-  /** The definitions, for registration and its check. */
+  /** Command definitions, used to register the commands and to check the registration. */
   readonly commands: readonly CommandShape[];
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
-  /** How long `start` waits for Discord, in ms; 10 s when left out. */
+  /** How long `start` waits for Discord, in ms. Defaults to 10 s. */
   readonly readyLimitMs?: number;
   readonly rest?: RestOptions;
-  /** A stand-in of the library's client, for tests. */
+  /** Override of the discord.js client factory, for tests. */
   readonly createClient?: ConnectOptions['createClient'];
-  /** A stand-in of the routes, for tests. */
-  readonly api?: Api;
+  /** Override of the REST client, for tests. */
+  readonly api?: DiscordApi;
 }
 
-const READY_LIMIT_MS = 10_000;
+const READY_TIMEOUT_MS = 10_000;
 
 export function createDiscordChat(options: DiscordOptions): ChatAdapter {
   const { clock, timers, log, guildId } = options;
   const rest = options.rest ?? {};
   const api = options.api ?? createApi(options.token, rest);
   const replies = createReplies(clock, log);
-  const actions = createBounded<Action>(1000);
-  const delivering = createDelivering({ api, replies, actions, log });
+  const actions = createBoundedMap<Action>(1000);
+  const sender = createMessageSender({ api, replies, actions, log });
   const stopping = new AbortController();
-  // One listener for each answer that is under way.
+  // Each command in progress adds an abort listener, so disable the listener limit.
   setMaxListeners(0, stopping.signal);
-  const whereabouts = createWhereabouts({
+  const channelResolver = createChannelResolver({
     api,
     guildId,
     get channels() {
@@ -66,25 +69,33 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     rest,
     timers,
     log,
-    readyLimitMs: options.readyLimitMs ?? READY_LIMIT_MS,
+    readyLimitMs: options.readyLimitMs ?? READY_TIMEOUT_MS,
     ...(options.createClient === undefined ? {} : { createClient: options.createClient }),
   });
-  let listening: Listening | null = null;
-  let current: Client | null = null;
+  let listener: Listener | null = null;
+  let currentClient: Client | null = null;
 
   return {
     platform: 'discord',
-    ...delivering,
-    ...(guildId === null ? {} : { groupsOf: (id: string) => rolesNow(api, guildId, id) }),
-    async start(surface: Surface) {
-      const deps: IngressDeps = { surface, replies, actions, log, timers, stopping: stopping.signal, ...whereabouts };
-      const shared = createListening(deps);
-      listening = shared;
+    ...sender,
+    ...(guildId === null ? {} : { groupsOf: (id: string) => fetchCurrentRoles(api, guildId, id) }),
+    async start(chatApi: ChatApi) {
+      const deps: ListenerDeps = {
+        chatApi,
+        replies,
+        actions,
+        log,
+        timers,
+        stopping: stopping.signal,
+        ...channelResolver,
+      };
+      const sharedListener = createListener(deps);
+      listener = sharedListener;
       let registering: Promise<void> | null = null;
       const started = await connection.start((client) => {
-        current = client;
-        whereabouts.attach(client);
-        listen(client, shared);
+        currentClient = client;
+        channelResolver.attach(client);
+        listen(client, sharedListener);
         client.once(Events.ClientReady, () => {
           registering ??= registerAtStart(api, options);
         });
@@ -96,62 +107,69 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     async stop() {
       if (stopping.signal.aborted) return;
       stopping.abort();
-      await listening?.handedOver();
+      await listener?.drain();
       await connection.stop();
-      // Posting goes on for whoever still has something to say: it needs no gateway.
+      // This only stops the client's cleanup timers. Posting does not need the gateway and keeps working after
+      // shutdown.
       api.close();
     },
     crashed(error) {
-      if (!isOfLibrary(error)) return false;
-      connection.renew();
+      if (!isGatewayError(error)) return false;
+      connection.reconnect();
       return true;
     },
-    isUp: () => current !== null && isConnected(current),
+    isUp: () => currentClient !== null && isConnected(currentClient),
     check: () =>
-      checkDiscord({ api, guildId, channels: options.channels, commands: registrationJson(options.commands) }),
+      checkDiscord({ api, guildId, channels: options.channels, commands: buildRegistrationJson(options.commands) }),
   };
 }
 
-/** A client that was ready once says so for good; its connection knows better. */
+/** Whether the gateway is connected. Checks the shards, because the client keeps reporting ready after a disconnect. */
 function isConnected({ ws }: Client): boolean {
   return ws.shards.size > 0 && ws.shards.every(({ status }) => status === Status.Ready);
 }
 
-/** From a packet on its way through the library, not from a request that somebody awaits. */
-function isOfLibrary(error: unknown): boolean {
+/**
+ * Whether the error was thrown while discord.js processed a gateway packet, as opposed to a request made by Lockstep.
+ */
+function isGatewayError(error: unknown): boolean {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   return /node_modules[\\/](?:discord\.js[\\/]src[\\/]client[\\/](?:actions|websocket)|@discordjs[\\/]ws)[\\/]/.test(
     stack,
   );
 }
 
-/** A failure is told and stops nothing: what is registered already goes on working. */
-async function registerAtStart(api: Api, { guildId, commands, log }: DiscordOptions): Promise<void> {
+/** Registers the commands at startup. A failure is only logged, because previously registered commands keep working. */
+async function registerAtStart(api: DiscordApi, { guildId, commands, log }: DiscordOptions): Promise<void> {
   try {
     const { synced, twins } = await register(api, guildId, commands);
     if (synced.kind === 'changed')
       log.info('the commands were registered with Discord', { commands: synced.names.join(', ') });
     if (twins !== null) log.warn('commands stand in Discord twice', { next: twins });
   } catch (error) {
-    const { reason } = failureOf(error, { what: 'post', channel: guildId ?? '-', thread: null });
+    const { reason } = toDeliveryFailure(error, { what: 'post', channel: guildId ?? '-', thread: null });
     log.warn('the commands could not be registered with Discord', { reason });
   }
 }
 
-interface Registration {
-  readonly synced: Synced;
-  /** What to do about commands that people see twice; null when there are none. */
+interface RegistrationResult {
+  readonly synced: SyncResult;
+  /** Instructions for removing duplicate commands, or null if there are none. */
   readonly twins: string | null;
 }
 
-async function register(api: Api, guildId: Scope, commands: readonly CommandShape[]): Promise<Registration> {
+async function register(
+  api: DiscordApi,
+  guildId: CommandScope,
+  commands: readonly CommandShape[],
+): Promise<RegistrationResult> {
   const application = await api.application();
-  const wanted = registrationJson(commands);
-  const synced = await syncCommands(api, application.id, guildId, wanted);
+  const definitions = buildRegistrationJson(commands);
+  const synced = await syncCommands(api, application.id, guildId, definitions);
   if (guildId === null) return { synced, twins: null };
-  const found = await findOurs(api, application.id, null, wanted);
-  const names = found.map(({ name }) => name);
-  return { synced, twins: names.length === 0 ? null : twinsNext(names, guildId, guildId) };
+  const globalCommands = await fetchOwnCommands(api, application.id, null, definitions);
+  const names = globalCommands.map(({ name }) => name);
+  return { synced, twins: names.length === 0 ? null : formatDuplicateCommandsHint(names, guildId, guildId) };
 }
 
 interface RegisterOptions {
@@ -161,27 +179,29 @@ interface RegisterOptions {
   readonly rest?: RestOptions;
 }
 
-type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: string };
+type ApiResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: string };
 
-/** For `lockstep register`: without a gateway. Resolves, never rejects. */
-export function registerCommands(options: RegisterOptions): Promise<Outcome<Registration>> {
+/** Implements `lockstep register` without connecting to the gateway. Never rejects. */
+export function registerCommands(options: RegisterOptions): Promise<ApiResult<RegistrationResult>> {
   return withApi(options, (api) => register(api, options.guildId, options.commands));
 }
 
-/** For `lockstep register --clear`: names of what was taken away there. Resolves, never rejects. */
-export function clearCommands(options: RegisterOptions, scope: Scope): Promise<Outcome<readonly string[]>> {
+/**
+ * Implements `lockstep register --clear` and returns the names of the commands removed from the scope. Never rejects.
+ */
+export function clearCommands(options: RegisterOptions, scope: CommandScope): Promise<ApiResult<readonly string[]>> {
   return withApi(options, async (api) => {
     const application = await api.application();
-    return clearOurs(api, application.id, scope, registrationJson(options.commands));
+    return deleteOwnCommands(api, application.id, scope, buildRegistrationJson(options.commands));
   });
 }
 
-async function withApi<T>(options: RegisterOptions, ask: (api: Api) => Promise<T>): Promise<Outcome<T>> {
+async function withApi<T>(options: RegisterOptions, request: (api: DiscordApi) => Promise<T>): Promise<ApiResult<T>> {
   const api = createApi(options.token, options.rest ?? {});
   try {
-    return { ok: true, value: await ask(api) };
+    return { ok: true, value: await request(api) };
   } catch (error) {
-    const { reason } = failureOf(error, { what: 'post', channel: options.guildId ?? '-', thread: null });
+    const { reason } = toDeliveryFailure(error, { what: 'post', channel: options.guildId ?? '-', thread: null });
     return { ok: false, reason };
   } finally {
     api.close();

@@ -1,6 +1,7 @@
 /**
- * Interactions → what the app takes in. Owns the first answer, which comes before any work; the questions asked before a press counts;
- * and that each interaction is handed over once by this process (the store does the same for all). Knows no command by name.
+ * Receives Discord interactions and dispatches them to the app. Acknowledges each interaction before any work starts,
+ * and shows the confirmation or input prompt that a button requires. Drops duplicate deliveries within this process;
+ * Lockstep's database does the same across processes.
  */
 import {
   Events,
@@ -12,231 +13,252 @@ import {
   type ModalSubmitInteraction,
 } from 'discord.js';
 import type { Inbound } from '../../app/inbound/inbound.ts';
-import type { Surface } from '../../app/inbound/chat-api.ts';
+import type { ChatApi } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../chat-common/bounded.ts';
-import { cut } from '../chat-common/cut.ts';
-import { createUnderWay } from '../chat-common/under-way.ts';
-import { ackOf, fieldsOf, givenOf, type Answerable } from './ack.ts';
-import { confirmButton, readConfirmed, readStep, type Step } from './buttons.ts';
-import { codeOf } from './errors.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { createPendingTasks } from '../chat-common/under-way.ts';
+import { createResponder, readModalFields, readCommandOptions, type RepliableInteraction } from './ack.ts';
+import { buildConfirmRow, parseConfirmation, parseCustomId, type ButtonStep } from './buttons.ts';
+import { getErrorCode } from './errors.ts';
 import { escapeLine } from './escape.ts';
-import { askedWords, askForm, commandForm, formFields, readSubmitted, wantsForm } from './forms.ts';
-import { noteOf } from './note.ts';
-import { addressOf, personOf, type Where } from './people.ts';
-import { CODES } from './refusals.ts';
+import {
+  readPromptText,
+  buildPromptForm,
+  buildCommandForm,
+  toFormArgs,
+  parseFormSubmission,
+  shouldOpenForm,
+} from './forms.ts';
+import { toNote } from './note.ts';
+import { toAddress, toPerson, type ChannelLocation } from './people.ts';
+import { ERROR_CODES } from './refusals.ts';
 import type { Replies, Reply } from './replies.ts';
-import { choicesOf, suggestFields, suggestInTime } from './suggestions.ts';
+import { toAutocompleteChoices, fetchFormChoices, fetchSuggestions } from './suggestions.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
 
-export interface IngressDeps {
-  readonly surface: Surface;
+export interface ListenerDeps {
+  readonly chatApi: ChatApi;
   readonly replies: Replies;
-  readonly actions: Bounded<Action>;
+  readonly actions: BoundedMap<Action>;
   readonly log: Log;
   readonly timers: Timers;
-  /** Fires at stop: nobody waits any more. */
+  /** Aborted on shutdown, so that commands stop waiting for their results. */
   readonly stopping: AbortSignal;
-  /** Whether commands from this server are taken. */
+  /** Whether commands from this server are accepted. */
   acceptsGuild(guildId: string): boolean;
-  /** The channel, and its parent where it is a thread. */
-  where(channelId: string): Promise<Where>;
+  /** Resolves a channel ID to the channel and, for a thread, its parent. */
+  where(channelId: string): Promise<ChannelLocation>;
 }
 
-const ELSEWHERE = DISCORD_APP.otherServer();
+const OTHER_SERVER_MESSAGE = DISCORD_APP.otherServer();
 
-/** What is left to do once the interaction has its first answer; null when that was all. */
+/** The work that remains after an interaction has been acknowledged. */
 type Job = () => Promise<void>;
 
-export interface Listening {
-  take(interaction: Interaction): void;
-  /** Resolves when everything that was acknowledged has been handed to the app. */
-  handedOver(): Promise<void>;
+export interface Listener {
+  receive(interaction: Interaction): void;
+  /** Resolves when every acknowledged interaction has been dispatched to the app. */
+  drain(): Promise<void>;
 }
 
-/** Each client of one start shares what was seen. */
-export function listen(client: Pick<Client, 'on'>, listening: Listening): void {
-  client.on(Events.InteractionCreate, (interaction) => listening.take(interaction));
+/**
+ * Subscribes the listener to a client. Successive clients share one listener, so duplicates are detected across
+ * reconnects.
+ */
+export function listen(client: Pick<Client, 'on'>, listener: Listener): void {
+  client.on(Events.InteractionCreate, (interaction) => listener.receive(interaction));
 }
 
-export function createListening(deps: IngressDeps): Listening {
-  const seen = createBounded<true>(1000);
-  const underWay = createUnderWay();
-  const take = async (interaction: Interaction): Promise<void> => {
-    const acknowledging = takeIn(deps, interaction);
-    underWay.add(acknowledging);
+export function createListener(deps: ListenerDeps): Listener {
+  const seenIds = createBoundedMap<true>(1000);
+  const pendingTasks = createPendingTasks();
+  const handleInteraction = async (interaction: Interaction): Promise<void> => {
+    const acknowledging = acknowledge(deps, interaction);
+    pendingTasks.add(acknowledging);
     try {
       const job = await acknowledging;
-      // Begins at once; from here on the app knows of it.
+      // The job starts synchronously, so the app has received the interaction before shutdown can proceed.
       await job?.();
     } catch (error) {
       logFailure(deps.log, error);
     }
   };
   return {
-    take(interaction) {
-      // Delivered twice, as after a resumed session.
-      if (deps.stopping.aborted || seen.has(interaction.id)) return;
-      seen.set(interaction.id, true);
-      void take(interaction);
+    receive(interaction) {
+      // Discord can deliver an interaction twice, for example after a resumed session.
+      if (deps.stopping.aborted || seenIds.has(interaction.id)) return;
+      seenIds.set(interaction.id, true);
+      void handleInteraction(interaction);
     },
-    handedOver: () => underWay.over(),
+    drain: () => pendingTasks.drain(),
   };
 }
 
 function logFailure(log: Log, error: unknown): void {
-  const code = codeOf(error);
-  if (code === CODES.unknownInteraction)
+  const code = getErrorCode(error);
+  if (code === ERROR_CODES.unknownInteraction)
     log.warn('an interaction could not be answered in time; nothing was done for it');
-  else if (code === CODES.acknowledged) log.info('an interaction was answered already; nothing was done for it');
+  else if (code === ERROR_CODES.acknowledged) log.info('an interaction was answered already; nothing was done for it');
   else log.error('an interaction could not be taken in', { code }, error);
 }
 
-async function takeIn(deps: IngressDeps, interaction: Interaction): Promise<Job | null> {
-  if (!isOurs(deps, interaction)) return refuseElsewhere(interaction);
+async function acknowledge(deps: ListenerDeps, interaction: Interaction): Promise<Job | null> {
+  if (!isFromAcceptedGuild(deps, interaction)) return rejectOtherGuild(interaction);
   if (interaction.isAutocomplete()) {
     const command = interaction.options.getSubcommand(false) ?? '';
     const { name, value } = interaction.options.getFocused(true);
-    const request = { person: actorOf(interaction), command, param: name, typed: value };
-    await interaction.respond(choicesOf(await suggestInTime(deps, request)));
+    const request = { person: getSender(interaction), command, param: name, typed: value };
+    await interaction.respond(toAutocompleteChoices(await fetchSuggestions(deps, request)));
     return null;
   }
-  if (interaction.isChatInputCommand()) return takeCommand(deps, interaction);
+  if (interaction.isChatInputCommand()) return handleCommand(deps, interaction);
   if (interaction.isMessageContextMenuCommand()) {
-    return handOver(deps, interaction, { kind: 'note', note: noteOf(interaction) }, 'defer');
+    return prepareDispatch(deps, interaction, { kind: 'note', note: toNote(interaction) }, 'defer');
   }
-  if (interaction.isButton()) return takeClick(deps, interaction);
-  if (interaction.isModalSubmit()) return takeForm(deps, interaction);
+  if (interaction.isButton()) return handleButtonClick(deps, interaction);
+  if (interaction.isModalSubmit()) return handleFormSubmit(deps, interaction);
   return null;
 }
 
-function isOurs(deps: IngressDeps, interaction: Interaction): boolean {
+function isFromAcceptedGuild(deps: ListenerDeps, interaction: Interaction): boolean {
   return interaction.guildId !== null && interaction.member !== null && deps.acceptsGuild(interaction.guildId);
 }
 
-async function refuseElsewhere(interaction: Interaction): Promise<null> {
+async function rejectOtherGuild(interaction: Interaction): Promise<null> {
   if (interaction.isAutocomplete()) await interaction.respond([]);
-  else if (interaction.isRepliable()) await interaction.reply({ content: ELSEWHERE, flags: MessageFlags.Ephemeral });
+  else if (interaction.isRepliable())
+    await interaction.reply({ content: OTHER_SERVER_MESSAGE, flags: MessageFlags.Ephemeral });
   return null;
 }
 
-function actorOf(interaction: Pick<Interaction, 'user' | 'member' | 'guildId'>): ReturnType<typeof personOf> {
+function getSender(interaction: Pick<Interaction, 'user' | 'member' | 'guildId'>): ReturnType<typeof toPerson> {
   const { user, member, guildId } = interaction;
   const roles = member === null ? [] : member.roles;
-  return personOf({ userId: user.id, displayName: user.username, roles, guildId: guildId ?? '' });
+  return toPerson({ userId: user.id, displayName: user.username, roles, guildId: guildId ?? '' });
 }
 
-async function takeCommand(deps: IngressDeps, interaction: ChatInputCommandInteraction): Promise<Job | null> {
+async function handleCommand(deps: ListenerDeps, interaction: ChatInputCommandInteraction): Promise<Job | null> {
   const name = interaction.options.getSubcommand(false) ?? '';
-  const command = deps.surface.commands.find((each) => each.name === name);
-  const given = givenOf(interaction.options.data);
-  if (command !== undefined && wantsForm(command, given)) {
-    const choices = await suggestFields(deps, command, actorOf(interaction));
-    await interaction.showModal(commandForm(command, choices));
+  const command = deps.chatApi.commands.find((each) => each.name === name);
+  const args = readCommandOptions(interaction.options.data);
+  if (command !== undefined && shouldOpenForm(command, args)) {
+    const choices = await fetchFormChoices(deps, command, getSender(interaction));
+    await interaction.showModal(buildCommandForm(command, choices));
     return null;
   }
-  // Of a command that was registered once and is gone the parser says so, and what is near.
-  return handOver(deps, interaction, { kind: 'fields', command: name, fields: given }, 'defer');
+  // Dispatch unknown commands too. For a stale registration, the parser reports the unknown command and suggests a
+  // similar one.
+  return prepareDispatch(deps, interaction, { kind: 'fields', command: name, fields: args }, 'defer');
 }
 
-async function takeClick(deps: IngressDeps, interaction: ButtonInteraction): Promise<Job | null> {
-  const confirmed = readConfirmed(interaction.customId);
-  if (confirmed !== null && confirmed.user !== interaction.user.id) {
-    await interaction.reply({ content: DISCORD_APP.notYourQuestion(), flags: MessageFlags.Ephemeral });
+async function handleButtonClick(deps: ListenerDeps, interaction: ButtonInteraction): Promise<Job | null> {
+  const confirmation = parseConfirmation(interaction.customId);
+  if (confirmation !== null && confirmation.user !== interaction.user.id) {
+    await interaction.reply({ content: DISCORD_APP.confirmationForOtherUser(), flags: MessageFlags.Ephemeral });
     return null;
   }
-  const step = confirmed?.next ?? readStep(interaction.customId);
+  const step = confirmation?.next ?? parseCustomId(interaction.customId);
   const action = deps.actions.get(step.token);
-  if (step.kind === 'confirm') return askAgain(interaction, step, action);
+  if (step.kind === 'confirm') return promptForConfirmation(interaction, step, action);
   if (step.kind === 'ask') {
-    const label = labelOf(interaction) ?? 'Lockstep';
-    await interaction.showModal(askForm(step, action?.ask ?? { title: label, label: 'Why?', required: step.required }));
+    const label = getButtonLabel(interaction) ?? 'Lockstep';
+    await interaction.showModal(
+      buildPromptForm(step, action?.ask ?? { title: label, label: 'Why?', required: step.required }),
+    );
     return null;
   }
   const message = interaction.message.flags.has(MessageFlags.Ephemeral) ? null : interaction.message.id;
   const body = { kind: 'press', token: step.token, message } as const;
-  return handOver(deps, interaction, body, confirmed === null ? 'silent' : 'replace');
+  return prepareDispatch(deps, interaction, body, confirmation === null ? 'silent' : 'replace');
 }
 
-/** Only this person sees the question, and its button carries their id besides. */
-async function askAgain(
+/**
+ * Shows an ephemeral confirmation prompt. Its button also includes the user's ID, so that no other user can confirm.
+ */
+async function promptForConfirmation(
   interaction: ButtonInteraction,
-  step: Extract<Step, { kind: 'confirm' }>,
+  step: Extract<ButtonStep, { kind: 'confirm' }>,
   action: Action | undefined,
 ): Promise<null> {
-  const label = action?.label ?? labelOf(interaction) ?? 'Yes';
+  const label = action?.label ?? getButtonLabel(interaction) ?? 'Yes';
   const title = action?.confirm?.title ?? DISCORD_APP.areYouSure(label);
-  const lines = [`**${escapeLine(cut(title, 200))}**`, escapeLine(cut(action?.confirm?.text ?? '', 800))];
+  const lines = [`**${escapeLine(truncate(title, 200))}**`, escapeLine(truncate(action?.confirm?.text ?? '', 800))];
   await interaction.reply({
     content: lines.filter((line) => line !== '').join('\n'),
-    components: [confirmButton(interaction.user.id, step, label)],
+    components: [buildConfirmRow(interaction.user.id, step, label)],
     flags: MessageFlags.Ephemeral,
     allowedMentions: { parse: [] },
   });
   return null;
 }
 
-function labelOf({ component }: ButtonInteraction): string | null {
+function getButtonLabel({ component }: ButtonInteraction): string | null {
   return 'label' in component ? (component.label ?? null) : null;
 }
 
-async function takeForm(deps: IngressDeps, interaction: ModalSubmitInteraction): Promise<Job> {
-  const submitted = readSubmitted(interaction.customId);
-  const fields = fieldsOf(interaction);
-  if (submitted.kind === 'command') {
-    const command = deps.surface.commands.find((each) => each.name === submitted.name);
-    const given = command === undefined ? {} : formFields(command, fields);
-    return handOver(deps, interaction, { kind: 'fields', command: submitted.name, fields: given }, 'defer');
+async function handleFormSubmit(deps: ListenerDeps, interaction: ModalSubmitInteraction): Promise<Job> {
+  const submission = parseFormSubmission(interaction.customId);
+  const fields = readModalFields(interaction);
+  if (submission.kind === 'command') {
+    const command = deps.chatApi.commands.find((each) => each.name === submission.name);
+    const args = command === undefined ? {} : toFormArgs(command, fields);
+    return prepareDispatch(deps, interaction, { kind: 'fields', command: submission.name, fields: args }, 'defer');
   }
-  const token = submitted.kind === 'press' ? submitted.token : interaction.customId;
-  // Asked after a confirmation: the question takes the first answer, and its button goes.
-  const fromQuestion = interaction.isFromMessage() && interaction.message.flags.has(MessageFlags.Ephemeral);
-  const body = { kind: 'press', token, text: askedWords(fields) } as const;
-  return handOver(deps, interaction, body, fromQuestion ? 'replace' : 'defer');
+  const token = submission.kind === 'press' ? submission.token : interaction.customId;
+  // If the form was opened from a confirmation prompt, acknowledge by updating that prompt, which removes its button.
+  const isFromConfirmation = interaction.isFromMessage() && interaction.message.flags.has(MessageFlags.Ephemeral);
+  const body = { kind: 'press', token, text: readPromptText(fields) } as const;
+  return prepareDispatch(deps, interaction, body, isFromConfirmation ? 'replace' : 'defer');
 }
 
 /**
- * `defer`: a placeholder that only this person sees. `silent`: a click on a card, where nothing needs to be seen. `replace`: the
- * question that was asked becomes the placeholder.
+ * How an interaction is acknowledged. `defer` shows an ephemeral placeholder. `silent` shows nothing and is used for
+ * clicks on a card. `replace` turns the confirmation prompt into the placeholder.
  */
-type First = 'defer' | 'silent' | 'replace';
+type AckMode = 'defer' | 'silent' | 'replace';
 
-async function handOver(deps: IngressDeps, interaction: Answerable, body: Inbound['body'], first: First): Promise<Job> {
-  await answerFirst(interaction, first);
-  const place = await deps.where(interaction.channelId ?? '');
+async function prepareDispatch(
+  deps: ListenerDeps,
+  interaction: RepliableInteraction,
+  body: Inbound['body'],
+  ackMode: AckMode,
+): Promise<Job> {
+  await sendAck(interaction, ackMode);
+  const location = await deps.where(interaction.channelId ?? '');
   const reply = deps.replies.open(
-    { user: interaction.user.id, channel: place.id },
-    ackOf(interaction),
-    first !== 'silent',
+    { user: interaction.user.id, channel: location.id },
+    createResponder(interaction),
+    ackMode !== 'silent',
   );
   const inbound: Inbound = {
     deliveryId: interaction.id,
-    person: actorOf(interaction),
-    address: addressOf(place),
+    person: getSender(interaction),
+    address: toAddress(location),
     body,
     detached: deps.stopping,
   };
   return async () => {
-    const outcome = await deps.replies.within(reply, () => deps.surface.handle(inbound));
-    if (outcome.kind !== 'duplicate') await conclude(reply, body);
+    const outcome = await deps.replies.within(reply, () => deps.chatApi.handle(inbound));
+    if (outcome.kind !== 'duplicate') await finishReply(reply, body);
   };
 }
 
-async function answerFirst(interaction: Answerable, first: First): Promise<void> {
-  if (first === 'silent' && 'deferUpdate' in interaction) {
+async function sendAck(interaction: RepliableInteraction, ackMode: AckMode): Promise<void> {
+  if (ackMode === 'silent' && 'deferUpdate' in interaction) {
     await interaction.deferUpdate();
     return;
   }
-  if (first === 'replace' && 'update' in interaction) {
+  if (ackMode === 'replace' && 'update' in interaction) {
     await interaction.update({ content: 'Pressed.', components: [] });
     return;
   }
   await interaction.deferReply({ flags: MessageFlags.Ephemeral });
 }
 
-/** What was kept in the timeline shows nowhere else; everything else has its card. */
-async function conclude(reply: Reply, body: Inbound['body']): Promise<void> {
-  if (body.kind !== 'note' || reply.said || !reply.isLive()) return reply.done();
-  await reply.say({ content: DISCORD_APP.kept(), embeds: [], components: [], files: [], fell: [] });
+/** Finishes the reply. Adding a timeline note posts no card, so it gets an explicit confirmation. */
+async function finishReply(reply: Reply, body: Inbound['body']): Promise<void> {
+  if (body.kind !== 'note' || reply.hasReplied || !reply.isLive()) return reply.done();
+  await reply.sendPrivately({ content: DISCORD_APP.noteAdded(), embeds: [], components: [], files: [], omitted: [] });
 }

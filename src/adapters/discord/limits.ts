@@ -1,10 +1,11 @@
 /**
- * Discord's ceilings as data, each with the vendor's page. Renderer, forms, registration and the tests' validator read them; nothing
- * here acts. Lengths are in UTF-16 units: never fewer than the code points that Discord counts.
+ * Discord's limits, each with a link to its documentation. Used by the renderer, forms, command registration and the
+ * test validator. Lengths are measured in UTF-16 code units, which is never less than the code point count that Discord
+ * uses.
  */
 
 /** https://discord.com/developers/docs/resources/message#create-message and #embed-object-embed-limits */
-export const MESSAGE = {
+export const MESSAGE_LIMITS = {
   content: 2000,
   embeds: 10,
   embedTitle: 256,
@@ -13,14 +14,14 @@ export const MESSAGE = {
   embedFieldName: 256,
   embedFieldValue: 1024,
   embedFooter: 2048,
-  /** Title, description, fields, footer and author of all embeds together. */
-  embedsTogether: 6000,
+  /** Combined length of the titles, descriptions, fields, footers and authors of all embeds in a message. */
+  embedsTotal: 6000,
   files: 10,
   nonce: 25,
 } as const;
 
 /** https://discord.com/developers/docs/components/reference */
-export const COMPONENT = {
+export const COMPONENT_LIMITS = {
   rows: 5,
   buttonsPerRow: 5,
   buttonLabel: 80,
@@ -37,24 +38,30 @@ export const COMPONENT = {
 } as const;
 
 /** https://discord.com/developers/docs/interactions/application-commands#application-command-object */
-export const COMMAND = {
+export const COMMAND_LIMITS = {
   name: 32,
   description: 100,
-  /** Sub-commands of a command, and options of a sub-command. */
+  /** Maximum number of subcommands per command, and of options per subcommand. */
   options: 25,
   choices: 25,
   choiceName: 100,
   choiceValue: 100,
 } as const;
 
-/** https://discord.com/developers/docs/reference#uploading-files: 10 MiB per file without boosts. */
-export const FILE_BYTES = 10 * 1024 * 1024;
+/** Maximum file size on a server without boosts: https://discord.com/developers/docs/reference#uploading-files */
+export const MAX_FILE_BYTES = 10 * 1024 * 1024;
 
 /** https://discord.com/developers/docs/topics/threads and https://discord.com/developers/docs/resources/channel#start-thread-from-message */
-export const THREAD = { name: 100, archiveMinutes: 1440 } as const;
+export const THREAD_LIMITS = { name: 100, archiveMinutes: 1440 } as const;
 
-/** https://discord.com/developers/docs/interactions/receiving-and-responding: first answer in 3 s, the token lives 15 min. */
-export const INTERACTION = { firstAnswerMs: 3000, tokenMs: 15 * 60_000 } as const;
+/**
+ * An interaction must be acknowledged within 3 s, and its token is valid for 15 min:
+ * https://discord.com/developers/docs/interactions/receiving-and-responding
+ */
+export const INTERACTION_LIMITS = { ackTimeoutMs: 3000, tokenTtlMs: 15 * 60_000 } as const;
 
-/** What a code block in an embed takes on a phone without breaking its lines; a wider table becomes a list. A choice of ours. */
-export const TABLE_COLUMNS = 33;
+/**
+ * Width in characters of a code block in an embed that fits on a phone without wrapping. Wider tables are rendered as
+ * lists. This limit is Lockstep's, not Discord's.
+ */
+export const MAX_TABLE_WIDTH = 33;

@@ -1,17 +1,18 @@
 /**
- * A message that was handed over for the timeline; without the message-content intent this is the only way to read one. Bots say what
- * matters in embeds and components, and a forwarded message has no words of its own. Pure.
+ * Extracts a timeline note from the target of a message context menu command, the only way to read a message without
+ * the Message Content intent. Embeds, components and forwarded messages are included, because bots put their content
+ * there and a forward has no text of its own.
  */
 import type { MessageContextMenuCommandInteraction, MessageSnapshot } from 'discord.js';
-import type { ForeignNote } from '../../app/incident/note.ts';
+import type { ChatNote } from '../../app/incident/note.ts';
 
-type Message = MessageContextMenuCommandInteraction['targetMessage'];
-type Body = Pick<Message | MessageSnapshot, 'content' | 'embeds' | 'attachments' | 'components'>;
+type TargetMessage = MessageContextMenuCommandInteraction['targetMessage'];
+type MessageContent = Pick<TargetMessage | MessageSnapshot, 'content' | 'embeds' | 'attachments' | 'components'>;
 
-export function noteOf({ targetMessage }: { readonly targetMessage: Message }): ForeignNote {
-  const forwarded = [...targetMessage.messageSnapshots.values()].flatMap(wordsOf);
+export function toNote({ targetMessage }: { readonly targetMessage: TargetMessage }): ChatNote {
+  const forwarded = [...targetMessage.messageSnapshots.values()].flatMap(extractTexts);
   return {
-    text: [...wordsOf(targetMessage), ...forwarded].join('\n'),
+    text: [...extractTexts(targetMessage), ...forwarded].join('\n'),
     author: targetMessage.author.username,
     permalink: targetMessage.url,
     writtenAt: targetMessage.createdTimestamp,
@@ -19,7 +20,7 @@ export function noteOf({ targetMessage }: { readonly targetMessage: Message }): 
   };
 }
 
-function wordsOf({ content, embeds, attachments, components }: Body): readonly string[] {
+function extractTexts({ content, embeds, attachments, components }: MessageContent): readonly string[] {
   return [
     content,
     ...embeds.flatMap(({ author, title, url, description, fields, footer }) => [
@@ -29,14 +30,22 @@ function wordsOf({ content, embeds, attachments, components }: Body): readonly s
       ...fields.map(({ name, value }) => `${name}: ${value}`),
       footer?.text,
     ]),
-    ...components.flatMap((component) => shown(component.toJSON())),
+    ...components.flatMap((component) => extractComponentTexts(component.toJSON())),
     ...attachments.map(({ name }) => `[file ${name}]`),
   ].filter((text): text is string => typeof text === 'string' && text.trim() !== '');
 }
 
-/** Text displays, wherever they stand: https://discord.com/developers/docs/components/reference#text-display */
-function shown(component: object): readonly string[] {
+/**
+ * Recursively collects the text of Text Display components:
+ * https://discord.com/developers/docs/components/reference#text-display
+ */
+function extractComponentTexts(component: object): readonly string[] {
   const text = 'content' in component && typeof component.content === 'string' ? [component.content] : [];
-  const inner = 'components' in component && Array.isArray(component.components) ? component.components : [];
-  return [...text, ...inner.flatMap((each: unknown) => (typeof each === 'object' && each !== null ? shown(each) : []))];
+  const children = 'components' in component && Array.isArray(component.components) ? component.components : [];
+  return [
+    ...text,
+    ...children.flatMap((child: unknown) =>
+      typeof child === 'object' && child !== null ? extractComponentTexts(child) : [],
+    ),
+  ];
 }

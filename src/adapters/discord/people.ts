@@ -1,40 +1,43 @@
-/** Who acts and where, from what an interaction carries: roles become groups, a thread becomes its channel plus the thread. Pure. */
+/**
+ * Maps Discord users and channels to Lockstep's model: roles become groups, and a thread becomes its parent channel
+ * plus a thread ID. Also fetches a user's current roles.
+ */
 import type { Person } from '../../domain/policy/person.ts';
 import type { Address } from '../../ports/chat.ts';
 
-/** The roles of a member as the library has them: ids alone, or a manager with a cache. */
-type Roles = readonly string[] | { readonly cache: ReadonlyMap<string, unknown> };
+/** A server member's roles as discord.js provides them: a list of IDs, or a role manager with a cache. */
+type MemberRoles = readonly string[] | { readonly cache: ReadonlyMap<string, unknown> };
 
-export interface Actor {
+export interface DiscordUser {
   readonly userId: string;
   readonly displayName: string;
-  readonly roles: Roles;
+  readonly roles: MemberRoles;
   readonly guildId: string;
 }
 
-export function personOf({ userId, displayName, roles, guildId }: Actor): Person {
-  const ids = isList(roles) ? roles : [...roles.cache.keys()];
+export function toPerson({ userId, displayName, roles, guildId }: DiscordUser): Person {
+  const ids = isIdList(roles) ? roles : [...roles.cache.keys()];
   return {
     platform: 'discord',
     id: userId,
     displayName,
-    // The role @everyone has the server's own id and is no group: that is what "*" says.
+    // Skip the @everyone role, whose ID is the server ID. The configuration uses "*" for everyone.
     groups: ids.filter((id) => id !== guildId).map((id) => `discord:role:${id}`),
     osUser: null,
   };
 }
 
-function isList(roles: Roles): roles is readonly string[] {
+function isIdList(roles: MemberRoles): roles is readonly string[] {
   return Array.isArray(roles);
 }
 
-/** `parentId` is set where the channel is a thread. */
-export interface Where {
+/** A Discord channel. `parentId` is set if the channel is a thread. */
+export interface ChannelLocation {
   readonly id: string;
   readonly parentId: string | null;
 }
 
-/** A command typed in a thread is answered there. */
-export function addressOf({ id, parentId }: Where): Address {
+/** Converts a channel to a reply address. A command entered in a thread is answered in that thread. */
+export function toAddress({ id, parentId }: ChannelLocation): Address {
   return { platform: 'discord', channel: parentId ?? id, user: null, thread: parentId === null ? null : id };
 }

@@ -1,11 +1,12 @@
 /**
- * What Lockstep needs in a channel, and what it has there: https://discord.com/developers/docs/topics/permissions#permission-overwrites.
- * One list for the invite link, the doctor and the README. Pure.
+ * The channel permissions that Lockstep requires, and the calculation of the bot's effective permissions
+ * (https://discord.com/developers/docs/topics/permissions#permission-overwrites). The invite link, `doctor` and the
+ * README use the same list.
  */
 import { PermissionFlagsBits } from 'discord.js';
 
-/** Every permission with the name that Discord's settings show. */
-export const NEEDED = [
+/** Required permissions, with the names shown in Discord's settings. */
+export const REQUIRED_PERMISSIONS = [
   { flag: PermissionFlagsBits.ViewChannel, name: 'View Channel' },
   { flag: PermissionFlagsBits.SendMessages, name: 'Send Messages' },
   { flag: PermissionFlagsBits.CreatePublicThreads, name: 'Create Public Threads' },
@@ -15,9 +16,9 @@ export const NEEDED = [
   { flag: PermissionFlagsBits.ReadMessageHistory, name: 'Read Message History' },
 ] as const;
 
-/** The page that adds the bot to a server, with exactly these permissions. */
-export function inviteUrl(applicationId: string): string {
-  const permissions = NEEDED.reduce((sum, { flag }) => sum | flag, 0n);
+/** Builds the URL that adds the bot to a server with exactly the required permissions. */
+export function buildInviteUrl(applicationId: string): string {
+  const permissions = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, 0n);
   const query = new URLSearchParams({
     client_id: applicationId,
     permissions: permissions.toString(),
@@ -32,41 +33,46 @@ interface Overwrite {
   readonly deny: string;
 }
 
-export interface Standing {
+export interface PermissionContext {
   readonly guildId: string;
   readonly userId: string;
   readonly isOwner: boolean;
-  /** The bot's own roles. */
+  /** IDs of the roles assigned to the bot. */
   readonly roleIds: readonly string[];
   readonly roles: readonly { readonly id: string; readonly permissions: string }[];
   readonly overwrites: readonly Overwrite[];
 }
 
-/** Names of the needed permissions that are missing in a channel. */
-export function missingPermissions(standing: Standing): readonly string[] {
-  const has = permissionsIn(standing);
-  return NEEDED.filter(({ flag }) => (has & flag) !== flag).map(({ name }) => name);
+/** Lists the names of the required permissions that the bot lacks in a channel. */
+export function listMissingPermissions(context: PermissionContext): readonly string[] {
+  const granted = computePermissions(context);
+  return REQUIRED_PERMISSIONS.filter(({ flag }) => (granted & flag) !== flag).map(({ name }) => name);
 }
 
-/** With this permission a mention notifies a role that is not mentionable, too. */
-export function mayMentionAll(standing: Standing): boolean {
-  return (permissionsIn(standing) & (PermissionFlagsBits.MentionEveryone | PermissionFlagsBits.Administrator)) !== 0n;
+/** Whether the bot can notify roles that are not marked as mentionable. */
+export function canMentionAllRoles(context: PermissionContext): boolean {
+  return (
+    (computePermissions(context) & (PermissionFlagsBits.MentionEveryone | PermissionFlagsBits.Administrator)) !== 0n
+  );
 }
 
-/** Server-wide roles first, then the channel's rules for everyone, for roles, for the bot. */
-function permissionsIn({ guildId, userId, isOwner, roleIds, roles, overwrites }: Standing): bigint {
-  const all = NEEDED.reduce((sum, { flag }) => sum | flag, PermissionFlagsBits.Administrator);
-  const mine = new Set([guildId, ...roleIds]);
-  let has = roles.filter(({ id }) => mine.has(id)).reduce((sum, role) => sum | BigInt(role.permissions), 0n);
-  if (isOwner || (has & PermissionFlagsBits.Administrator) !== 0n) return all;
+/**
+ * Computes the bot's permissions in a channel: server roles first, then the channel overwrites for @everyone, for the
+ * bot's roles and for the bot itself.
+ */
+function computePermissions({ guildId, userId, isOwner, roleIds, roles, overwrites }: PermissionContext): bigint {
+  const all = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, PermissionFlagsBits.Administrator);
+  const botRoleIds = new Set([guildId, ...roleIds]);
+  let granted = roles.filter(({ id }) => botRoleIds.has(id)).reduce((sum, role) => sum | BigInt(role.permissions), 0n);
+  if (isOwner || (granted & PermissionFlagsBits.Administrator) !== 0n) return all;
   const apply = (rules: readonly Overwrite[]): void => {
     const deny = rules.reduce((sum, rule) => sum | BigInt(rule.deny), 0n);
     const allow = rules.reduce((sum, rule) => sum | BigInt(rule.allow), 0n);
-    has = (has & ~deny) | allow;
+    granted = (granted & ~deny) | allow;
   };
   apply(overwrites.filter(({ id }) => id === guildId));
   apply(overwrites.filter(({ id }) => id !== guildId && roleIds.includes(id)));
   apply(overwrites.filter(({ id }) => id === userId));
-  // Without seeing a channel nothing else counts.
-  return (has & PermissionFlagsBits.ViewChannel) === 0n ? 0n : has;
+  // Without View Channel, no other permission applies.
+  return (granted & PermissionFlagsBits.ViewChannel) === 0n ? 0n : granted;
 }

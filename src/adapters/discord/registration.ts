@@ -1,6 +1,6 @@
 /**
- * The definitions of `commands` → Discord's registration JSON, through the builders' own validation: `/lxd` with one sub-command per
- * command, and the message command that keeps a message. Owns names and types of options; nothing is listed twice. Pure.
+ * Converts the command definitions to Discord's registration JSON, validated by the discord.js builders: `/lxd` with
+ * one subcommand per command, and the context menu command that adds a message to the timeline.
  */
 import {
   ApplicationCommandType,
@@ -14,29 +14,33 @@ import {
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
-import { cut } from '../chat-common/cut.ts';
-import { LONGEST_TEXT } from '../chat-common/forms.ts';
-import { COMMAND } from './limits.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
+import { COMMAND_LIMITS } from './limits.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
 
-export const SLASH_NAME = 'lxd';
-export const NOTE_NAME = DISCORD_APP.noteCommand();
+export const SLASH_COMMAND_NAME = 'lxd';
+export const NOTE_COMMAND_NAME = DISCORD_APP.noteCommand();
 
-const LONGEST_NAME = 100;
+const MAX_NAME_LENGTH = 100;
 
 export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
 
-/** Throws for a definition that Discord would not take: a bug of ours, found by the tests. */
-export function registrationJson(commands: readonly CommandShape[]): readonly CommandJson[] {
+/**
+ * Builds the registration JSON. Throws if Discord would reject a definition, which is a programming error that the
+ * tests catch.
+ */
+export function buildRegistrationJson(commands: readonly CommandShape[]): readonly CommandJson[] {
   const slash = new SlashCommandBuilder()
-    .setName(SLASH_NAME)
+    .setName(SLASH_COMMAND_NAME)
     .setDescription(DISCORD_APP.description())
     .setContexts(InteractionContextType.Guild)
     .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
-  if (commands.length > COMMAND.options) throw new Error(`Discord takes ${COMMAND.options} sub-commands.`);
+  if (commands.length > COMMAND_LIMITS.options)
+    throw new Error(`Discord takes ${COMMAND_LIMITS.options} sub-commands.`);
   for (const command of commands) slash.addSubcommand((sub) => buildSubcommand(sub, command));
   const note = new ContextMenuCommandBuilder()
-    .setName(NOTE_NAME)
+    .setName(NOTE_COMMAND_NAME)
     .setType(ApplicationCommandType.Message)
     .setContexts(InteractionContextType.Guild)
     .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
@@ -44,13 +48,13 @@ export function registrationJson(commands: readonly CommandShape[]): readonly Co
 }
 
 function buildSubcommand(sub: SlashCommandSubcommandBuilder, command: CommandShape): SlashCommandSubcommandBuilder {
-  sub.setName(command.name).setDescription(described(command.summary, command.name));
-  for (const [name, param] of orderedParams(command)) addOption(sub, name, param, isRequired(command, param), command);
+  sub.setName(command.name).setDescription(toDescription(command.summary, command.name));
+  for (const [name, param] of sortParams(command)) addOption(sub, name, param, isRequired(command, param), command);
   return sub;
 }
 
-/** Discord wants required options first; arguments keep their order otherwise. */
-function orderedParams(command: CommandShape): readonly (readonly [string, Param])[] {
+/** Sorts required options first, as Discord demands, and otherwise keeps the declared order. */
+function sortParams(command: CommandShape): readonly (readonly [string, Param])[] {
   const all = Object.entries(command.params);
   return [
     ...all.filter(([, param]) => isRequired(command, param)),
@@ -58,7 +62,10 @@ function orderedParams(command: CommandShape): readonly (readonly [string, Param
   ];
 }
 
-/** A command with a form can be typed with nothing behind it, so Discord must not insist. */
+/**
+ * Whether Discord should require the option. A command with a form can be entered without arguments, so none of its
+ * options are required.
+ */
 function isRequired(command: CommandShape, param: Param): boolean {
   return param.required && command.form === undefined;
 }
@@ -70,44 +77,46 @@ function addOption(
   required: boolean,
   command: CommandShape,
 ): void {
-  const common = <T extends ApplicationCommandOptionBase>(option: T): T =>
-    option.setName(name).setDescription(described(param.help, name)).setRequired(required);
+  const configure = <T extends ApplicationCommandOptionBase>(option: T): T =>
+    option.setName(name).setDescription(toDescription(param.help, name)).setRequired(required);
   const { type } = param;
   // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- whatever else there is or will be is a name to be suggested
   switch (type.kind) {
     case 'flag':
-      sub.addBooleanOption(common);
+      sub.addBooleanOption(configure);
       return;
     case 'int':
-      sub.addIntegerOption((option) => common(option).setMinValue(type.min).setMaxValue(type.max));
+      sub.addIntegerOption((option) => configure(option).setMinValue(type.min).setMaxValue(type.max));
       return;
     case 'enum':
       sub.addStringOption((option) => {
-        const named = common(option);
-        if (type.values.length > COMMAND.choices) return named.setAutocomplete(true);
-        return named.addChoices(...type.values.map((value) => ({ name: cut(value, COMMAND.choiceName), value })));
+        const configured = configure(option);
+        if (type.values.length > COMMAND_LIMITS.choices) return configured.setAutocomplete(true);
+        return configured.addChoices(
+          ...type.values.map((value) => ({ name: truncate(value, COMMAND_LIMITS.choiceName), value })),
+        );
       });
       return;
     case 'text':
-      // The about of a timeline is a cluster or a run: a text argument may be suggested as well.
+      // A text argument can have autocomplete too: the subject of `timeline` is a cluster or a run.
       sub.addStringOption((option) =>
-        common(option).setMaxLength(LONGEST_TEXT).setAutocomplete(suggestsText(command, param)),
+        configure(option).setMaxLength(MAX_TEXT_INPUT_LENGTH).setAutocomplete(hasTextAutocomplete(command, param)),
       );
       return;
     case 'duration':
-      sub.addStringOption((option) => common(option).setMaxLength(LONGEST_NAME));
+      sub.addStringOption((option) => configure(option).setMaxLength(MAX_NAME_LENGTH));
       return;
     default:
-      // Clusters, runs, incidents, commands, words for a moment: names that the app knows.
-      sub.addStringOption((option) => common(option).setMaxLength(LONGEST_NAME).setAutocomplete(true));
+      // Clusters, runs, incidents, commands and time keywords are all values that the app can suggest.
+      sub.addStringOption((option) => configure(option).setMaxLength(MAX_NAME_LENGTH).setAutocomplete(true));
   }
 }
 
-function suggestsText(command: CommandShape, param: Param): boolean {
+function hasTextAutocomplete(command: CommandShape, param: Param): boolean {
   return param.place === 'argument' && command.role === 'view';
 }
 
-function described(text: string, fallback: string): string {
-  const words = cut(text.trim(), COMMAND.description);
-  return words === '' ? fallback : words;
+function toDescription(text: string, fallback: string): string {
+  const description = truncate(text.trim(), COMMAND_LIMITS.description);
+  return description === '' ? fallback : description;
 }

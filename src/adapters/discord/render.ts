@@ -1,153 +1,172 @@
 /**
- * Message → what Discord is sent: the summary as content (what a phone shows), the body as embeds with the tone as colour, the
- * buttons as rows. Pure. Keeps every limit and says in the message what was cut and which command shows it.
+ * Renders a message as a Discord payload. The summary becomes the content, which is what a push notification shows. The
+ * body becomes embeds colored by tone, and the actions become button rows. If content is cut to meet a limit, the
+ * message says what is missing and which command shows it.
  */
 import type { APIActionRowComponent, APIButtonComponent, APIEmbed } from 'discord.js';
 import type { Block, Message, Tone } from '../../chat/message.ts';
-import { visibleLine } from '../../chat/visible.ts';
-import type { Data } from '../../domain/json-output.ts';
-import type { FilePart, Rendered } from '../../ports/chat.ts';
-import { cut } from '../chat-common/cut.ts';
-import { signed } from '../chat-common/first-line.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
+import type { JsonOutput } from '../../domain/json-output.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { withToneIcon } from '../chat-common/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
-import { clamp, type Part } from './clamp.ts';
-import { cutEscaped, escapeLine, monoText } from './escape.ts';
-import { FILE_BYTES, MESSAGE } from './limits.ts';
+import { clampParts, type MessagePart } from './clamp.ts';
+import { truncateEscaped, escapeLine, formatInlineCode } from './escape.ts';
+import { MAX_FILE_BYTES, MESSAGE_LIMITS } from './limits.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
-export interface Payload {
+export interface DiscordPayload {
   readonly content: string;
   readonly embeds: readonly APIEmbed[];
   readonly components: readonly APIActionRowComponent<APIButtonComponent>[];
-  readonly files: readonly FilePart[];
-  /** What this message does not show, in words; it stands in the message as well. */
-  readonly fell: readonly string[];
+  readonly files: readonly FileAttachment[];
+  /** Descriptions of the content that was omitted. The message itself lists them too. */
+  readonly omitted: readonly string[];
 }
 
-const COLOUR: Readonly<Record<Tone, number>> = {
+const TONE_COLORS: Readonly<Record<Tone, number>> = {
   good: 0x2e9e5b,
   info: 0x3b82f6,
   warning: 0xe0a100,
   danger: 0xd92d20,
   neutral: 0x80848e,
 };
-/** A summary is one line; the rest of the 2000 would hide the card on a phone. */
-const SUMMARY = 400;
+/** Maximum summary length. Using Discord's full 2000 characters would push the card off a phone screen. */
+const MAX_SUMMARY_LENGTH = 400;
 /** An empty line. */
-const SPACE: Part = { kind: 'text', atoms: [] };
-/** Kept for the line that says what was cut. */
-const OVERFLOW = 500;
+const BLANK_LINE: MessagePart = { kind: 'text', atoms: [] };
+/** Characters reserved for the line that lists omitted content. */
+const OMISSION_NOTICE_LENGTH = 500;
 
-export function renderPayload({ message, data, files = [] }: Rendered): Payload {
-  const kept = keepFiles(files);
+export function renderPayload({ message, data, files = [] }: RenderedMessage): DiscordPayload {
+  const attachments = selectFiles(files);
   const buttons = renderButtons(message.actions);
-  const pictures = findPictures(message.blocks, kept.files);
-  const { title, parts, folded } = readBlocks(message, pictures);
-  const room = MESSAGE.embedsTogether - title.length - OVERFLOW;
-  const clamped = clamp(parts, room);
-  const fell = [
+  const images = findAttachedImages(message.blocks, attachments.files);
+  const { title, parts, folded } = renderBody(message, images);
+  const budget = MESSAGE_LIMITS.embedsTotal - title.length - OMISSION_NOTICE_LENGTH;
+  const clamped = clampParts(parts, budget);
+  const omitted = [
     ...(folded.length > 2 ? [`${folded.length} folded texts`] : folded),
-    ...clamped.fell,
-    ...buttons.fell,
-    ...kept.fell,
+    ...clamped.omitted,
+    ...buttons.omitted,
+    ...attachments.omitted,
   ];
-  const texts = fell.length === 0 ? clamped.texts : [...clamped.texts, overflowLine(fell, data)];
+  const texts = omitted.length === 0 ? clamped.texts : [...clamped.texts, formatOmissionNotice(omitted, data)];
   return {
-    content: summaryLine(message),
-    embeds: packEmbeds(title, texts, pictures, COLOUR[message.tone]),
+    content: formatSummary(message),
+    embeds: packEmbeds(title, texts, images, TONE_COLORS[message.tone]),
     components: buttons.rows,
-    files: kept.files,
-    fell,
+    files: attachments.files,
+    omitted,
   };
 }
 
-/** The sign is what a phone's notification has of the colour. */
-function summaryLine({ summary, tone }: Pick<Message, 'summary' | 'tone'>): string {
-  const line = escapeLine(cut(summary, SUMMARY));
-  return signed(tone, line.trim() === '' ? 'Lockstep' : line);
+/** Formats the summary with a tone icon, because a push notification does not show the embed color. */
+function formatSummary({ summary, tone }: Pick<Message, 'summary' | 'tone'>): string {
+  const line = escapeLine(truncate(summary, MAX_SUMMARY_LENGTH));
+  return withToneIcon(tone, line.trim() === '' ? 'Lockstep' : line);
 }
 
-interface Read {
+interface RenderedBody {
   readonly title: string;
-  readonly parts: readonly Part[];
+  readonly parts: readonly MessagePart[];
   readonly folded: readonly string[];
 }
 
-/** The first heading is the embed's title, unless the content above it says the same already; so for a first text. */
-function readBlocks(message: Message, pictures: readonly string[]): Read {
+/**
+ * Renders the message blocks. A leading heading becomes the embed title. A leading heading or text that only repeats
+ * the summary is skipped.
+ */
+function renderBody(message: Message, images: readonly string[]): RenderedBody {
   const [first, ...rest] = message.blocks;
-  const headed = first?.kind === 'heading';
-  const isSaid = headed && isSummary(rest, message, `${first.text}: `);
-  const heading = headed && !isSaid && first.text !== message.summary ? first.text : '';
-  const parts: Part[] = [];
+  const hasHeading = first?.kind === 'heading';
+  const isInSummary = hasHeading && repeatsSummary(rest, message, `${first.text}: `);
+  const heading = hasHeading && !isInSummary && first.text !== message.summary ? first.text : '';
+  const parts: MessagePart[] = [];
   const folded: string[] = [];
-  const blocks = message.blocks.slice(isSaid ? 2 : Number(headed || isSummary(message.blocks, message)));
+  const blocks = message.blocks.slice(isInSummary ? 2 : Number(hasHeading || repeatsSummary(message.blocks, message)));
   for (const [at, block] of blocks.entries()) {
     if (block.kind === 'image') {
-      if (!pictures.includes(block.file))
-        parts.push({ kind: 'text', atoms: [{ text: missingPicture(block), plain: true }] });
+      if (!images.includes(block.file))
+        parts.push({ kind: 'text', atoms: [{ text: formatMissingImage(block), plain: true }] });
       continue;
     }
     const rendered = renderBlock(block);
     const before = parts.at(-1);
-    const apart =
+    const needsBlankLine =
       isText(before) &&
       (block.kind === 'heading' ||
-        needsSpace(blocks[at - 1], at === blocks.length - 1) ||
+        needsBlankLineBefore(blocks[at - 1], at === blocks.length - 1) ||
         isList(before) ||
         isList(rendered.parts[0]));
-    parts.push(...(apart ? [SPACE, ...rendered.parts] : rendered.parts));
+    parts.push(...(needsBlankLine ? [BLANK_LINE, ...rendered.parts] : rendered.parts));
     folded.push(...rendered.folded);
   }
-  // Escaping may double the length.
-  const title = cutEscaped(escapeLine(cut(heading, MESSAGE.embedTitle)), MESSAGE.embedTitle);
+  // Truncate again after escaping, which can double the length.
+  const title = truncateEscaped(escapeLine(truncate(heading, MESSAGE_LIMITS.embedTitle)), MESSAGE_LIMITS.embedTitle);
   return { title, parts, folded };
 }
 
-/** Whether the first of them, behind `before`, is what the content says, and what follows is enough of a body. */
-function isSummary([block, ...others]: readonly Block[], { summary, tone, actions }: Message, before = ''): boolean {
+/**
+ * Whether the first block, prefixed with `before`, repeats the summary and can be skipped without leaving the message
+ * empty.
+ */
+function repeatsSummary(
+  [block, ...others]: readonly Block[],
+  { summary, tone, actions }: Message,
+  before = '',
+): boolean {
   if (block?.kind !== 'text' || (others.length === 0 && (before === '' || actions.length === 0))) return false;
   const plain = block.parts.every(({ kind }) => kind === 'plain');
-  const words = before + block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
-  // A line that is cut there stands whole below.
-  return plain && words === summary && summaryLine({ summary, tone }).endsWith(escapeLine(words));
+  const fullText = before + block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
+  // If the summary line is truncated, keep the block so that the body shows the full text.
+  return plain && fullText === summary && formatSummary({ summary, tone }).endsWith(escapeLine(fullText));
 }
 
-function isList(part: Part | undefined): boolean {
-  return part?.kind === 'fenced' && part.bare;
+function isList(part: MessagePart | undefined): boolean {
+  return part?.kind === 'fenced' && part.isUnfenced;
 }
 
-/** A fence has air around it by itself. */
-function isText(part: Part | undefined): boolean {
+/** Whether the part is rendered without a code fence. A fence has its own margins and needs no blank line. */
+function isText(part: MessagePart | undefined): boolean {
   return part?.kind === 'text' || isList(part);
 }
 
-/** Air behind a list of fields, and before what to type next. */
-function needsSpace(before: Block | undefined, isLast: boolean): boolean {
+/**
+ * Whether to insert a blank line: after a list of fields, and before the last block, which holds the next command to
+ * run.
+ */
+function needsBlankLineBefore(before: Block | undefined, isLast: boolean): boolean {
   return before?.kind === 'fields' || isLast;
 }
 
-function missingPicture(block: Extract<Block, { kind: 'image' }>): string {
-  return escapeLine(cut(`[picture: ${block.alt}]`, 300));
+function formatMissingImage(block: Extract<Block, { kind: 'image' }>): string {
+  return escapeLine(truncate(`[picture: ${block.alt}]`, 300));
 }
 
-function findPictures(blocks: readonly Block[], files: readonly FilePart[]): readonly string[] {
+function findAttachedImages(blocks: readonly Block[], files: readonly FileAttachment[]): readonly string[] {
   const names = blocks.flatMap((block) => (block.kind === 'image' ? [block.file] : []));
-  return [...new Set(names)].filter((name) => files.some((file) => file.name === name)).slice(0, MESSAGE.embeds - 4);
+  return [...new Set(names)]
+    .filter((name) => files.some((file) => file.name === name))
+    .slice(0, MESSAGE_LIMITS.embeds - 4);
 }
 
-/** As many embeds as the texts need, then the pictures: the first with the last text, each other one by itself. */
+/**
+ * Packs the texts into as few embeds as possible. The first image is added to the last text embed, and each further
+ * image gets its own embed.
+ */
 function packEmbeds(
   title: string,
   texts: readonly string[],
-  pictures: readonly string[],
+  images: readonly string[],
   color: number,
 ): readonly APIEmbed[] {
   const descriptions: string[] = [];
   for (const text of texts) {
     const last = descriptions.at(-1);
-    if (last !== undefined && last.length + 1 + text.length <= MESSAGE.embedDescription) {
+    if (last !== undefined && last.length + 1 + text.length <= MESSAGE_LIMITS.embedDescription) {
       descriptions[descriptions.length - 1] = `${last}\n${text}`;
     } else {
       descriptions.push(text);
@@ -159,7 +178,7 @@ function packEmbeds(
     if (first === undefined) embeds.push({ color, title });
     else embeds[0] = { ...first, title };
   }
-  for (const [at, name] of pictures.entries()) {
+  for (const [at, name] of images.entries()) {
     const image = { url: `attachment://${name}` };
     const last = embeds.at(-1);
     if (at === 0 && last !== undefined) embeds[embeds.length - 1] = { ...last, image };
@@ -168,40 +187,46 @@ function packEmbeds(
   return embeds;
 }
 
-function overflowLine(fell: readonly string[], data: Data | null): string {
-  const what = cutEscaped(escapeLine(cut(fell.join('; '), OVERFLOW / 3)), OVERFLOW - 250);
-  return DISCORD_DELIVERY.notShown(what, whereWhole(data));
+function formatOmissionNotice(omitted: readonly string[], data: JsonOutput | null): string {
+  const omittedList = truncateEscaped(
+    escapeLine(truncate(omitted.join('; '), OMISSION_NOTICE_LENGTH / 3)),
+    OMISSION_NOTICE_LENGTH - 250,
+  );
+  return DISCORD_DELIVERY.notShown(omittedList, formatFullOutputHint(data));
 }
 
-/** Which command shows what this message could not. */
-function whereWhole(data: Data | null): string {
+/** Names the command that shows the full content of a truncated message. */
+function formatFullOutputHint(data: JsonOutput | null): string {
   if (data?.kind === 'plan' && data.run !== null)
-    return DISCORD_DELIVERY.wholeBy(monoText(`/lxd runs ${data.run} --text`));
-  if (data?.kind === 'run') return DISCORD_DELIVERY.wholeByOrConsole(monoText(`/lxd runs ${data.run}`));
+    return DISCORD_DELIVERY.fullOutputCommand(formatInlineCode(`/lxd runs ${data.run} --text`));
+  if (data?.kind === 'run')
+    return DISCORD_DELIVERY.fullOutputCommandOrConsole(formatInlineCode(`/lxd runs ${data.run}`));
   if (data?.kind === 'status') {
-    return DISCORD_DELIVERY.wholeByOrConsole(monoText(`/lxd explain ${cut(visibleLine(data.cluster), 60)}`));
+    return DISCORD_DELIVERY.fullOutputCommandOrConsole(
+      formatInlineCode(`/lxd explain ${truncate(toVisibleLine(data.cluster), 60)}`),
+    );
   }
-  return atConsole();
+  return formatConsoleHint();
 }
 
-function atConsole(): string {
-  return DISCORD_DELIVERY.wholeInConsole(monoText('lockstep console'));
+function formatConsoleHint(): string {
+  return DISCORD_DELIVERY.fullOutputInConsole(formatInlineCode('lockstep console'));
 }
 
-function keepFiles(files: readonly FilePart[]): {
-  readonly files: readonly FilePart[];
-  readonly fell: readonly string[];
+function selectFiles(files: readonly FileAttachment[]): {
+  readonly files: readonly FileAttachment[];
+  readonly omitted: readonly string[];
 } {
-  const fell: string[] = [];
-  const kept: FilePart[] = [];
+  const omitted: string[] = [];
+  const attachments: FileAttachment[] = [];
   for (const file of files) {
-    if (file.bytes.byteLength > FILE_BYTES) {
-      fell.push(DISCORD_DELIVERY.fileTooLarge(file.name, Math.ceil(file.bytes.byteLength / 1024 ** 2)));
-    } else if (kept.length >= MESSAGE.files) {
-      fell.push(DISCORD_DELIVERY.fileTooMany(file.name, MESSAGE.files));
+    if (file.bytes.byteLength > MAX_FILE_BYTES) {
+      omitted.push(DISCORD_DELIVERY.fileTooLarge(file.name, Math.ceil(file.bytes.byteLength / 1024 ** 2)));
+    } else if (attachments.length >= MESSAGE_LIMITS.files) {
+      omitted.push(DISCORD_DELIVERY.fileTooMany(file.name, MESSAGE_LIMITS.files));
     } else {
-      kept.push(file);
+      attachments.push(file);
     }
   }
-  return { files: kept, fell };
+  return { files: attachments, omitted };
 }

@@ -1,139 +1,149 @@
 /**
- * Answers through interactions: an interaction's token lets Lockstep speak to one person, and in the channel, for 15 minutes, whatever
- * the bot itself may do there. Owns the placeholder that the first answer left (edited by the first private words, removed when
- * everything was said in the open), and which interaction an answer belongs to: the one whose command is being handled, else the
- * latest that fits.
+ * Replies through interaction tokens. A token lets Lockstep reply privately or in the channel for 15 minutes,
+ * regardless of the bot's permissions there. The placeholder left by the acknowledgment is replaced by the first
+ * private reply, or deleted after a public post. A reply uses the interaction that is being handled, or else the most
+ * recent one that matches.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Address } from '../../ports/chat.ts';
 import type { Clock, Log } from '../../ports/system.ts';
-import { INTERACTION } from './limits.ts';
-import type { Payload } from './render.ts';
+import { INTERACTION_LIMITS } from './limits.ts';
+import type { DiscordPayload } from './render.ts';
 
-/** What an acknowledged interaction can still do: the library's own methods, which use its token and not the bot's. */
-export interface Ack {
-  editReply(payload: Payload): Promise<string>;
-  /** `seenBy` everybody in the channel, or that person alone. */
-  followUp(payload: Payload, seenBy: 'all' | 'person'): Promise<string>;
-  editMessage(id: string, payload: Payload): Promise<void>;
+/** Operations on an acknowledged interaction. They use the interaction token, not the bot token. */
+export interface InteractionResponder {
+  editReply(payload: DiscordPayload): Promise<string>;
+  /** Sends a follow-up message that is visible to the whole channel or only to the user. */
+  followUp(payload: DiscordPayload, seenBy: 'all' | 'person'): Promise<string>;
+  editMessage(id: string, payload: DiscordPayload): Promise<void>;
   deleteReply(): Promise<void>;
 }
 
 export interface Reply {
   readonly user: string;
   readonly channel: string;
-  /** Anything at all was said, in the open or not. */
-  readonly said: boolean;
+  /** Whether any reply, public or private, has been sent. */
+  readonly hasReplied: boolean;
   isLive(): boolean;
-  /** Id of the private message. Rejects with what the library throws. */
-  say(payload: Payload): Promise<string>;
-  /** In the channel, for everybody; before the first one the person is told `why` it comes this way. */
-  sayOpenly(payload: Payload, why: Payload): Promise<string>;
-  edit(id: string, payload: Payload): Promise<void>;
-  /** Something was said in the open: a placeholder has nothing to wait for. */
-  published(): void;
-  /** The command is done. */
+  /** Sends an ephemeral message and returns its ID. Rejects with discord.js errors. */
+  sendPrivately(payload: DiscordPayload): Promise<string>;
+  /**
+   * Sends a message that the whole channel can see. Before the first such message, the user privately receives
+   * `explanation`.
+   */
+  sendPublicly(payload: DiscordPayload, explanation: DiscordPayload): Promise<string>;
+  edit(id: string, payload: DiscordPayload): Promise<void>;
+  /** Records that a public message was posted, and deletes the placeholder. */
+  markPublished(): void;
+  /** Deletes any remaining placeholder once the command has finished. */
   done(): Promise<void>;
 }
 
 export interface Replies {
-  /** `placeholder`: the first answer left a message that only this person sees. */
-  open(place: { readonly user: string; readonly channel: string }, ack: Ack, placeholder: boolean): Reply;
-  /** What `work` posts belongs to this reply. */
+  /** Registers an acknowledged interaction. `placeholder` is true if the acknowledgment left an ephemeral message. */
+  open(
+    origin: { readonly user: string; readonly channel: string },
+    responder: InteractionResponder,
+    placeholder: boolean,
+  ): Reply;
+  /** Runs `work` with `reply` as the current reply for all messages that it posts. */
   within<T>(reply: Reply | null, work: () => Promise<T>): Promise<T>;
   current(): Reply | null;
   find(address: Address): Reply | null;
-  /** The command that is being handled, else the latest in that place, live or not. */
-  near(address: Address): Reply | null;
+  /**
+   * Returns the reply of the command being handled, or else the most recent reply in that channel or thread, even if
+   * its token has expired.
+   */
+  findRecent(address: Address): Reply | null;
 }
 
-/** Time that an answer may need to get there before the token ends. */
-const MARGIN_MS = 5_000;
-const MOST_KEPT = 200;
+/** Safety margin that lets a reply reach Discord before the interaction token expires. */
+const EXPIRY_MARGIN_MS = 5_000;
+const MAX_TRACKED_REPLIES = 200;
 
 export function createReplies(clock: Pick<Clock, 'nowMs'>, log: Log): Replies {
   const context = new AsyncLocalStorage<Reply | null>();
-  const open: Reply[] = [];
+  const recentReplies: Reply[] = [];
   return {
-    open(place, ack, placeholder) {
+    open(origin, responder, placeholder) {
       const reply = createReply(
-        place,
-        ack,
-        { placeholder, until: clock.nowMs() + INTERACTION.tokenMs - MARGIN_MS },
+        origin,
+        responder,
+        { placeholder, expiresAt: clock.nowMs() + INTERACTION_LIMITS.tokenTtlMs - EXPIRY_MARGIN_MS },
         clock,
         log,
       );
-      open.push(reply);
-      if (open.length > MOST_KEPT) open.shift();
+      recentReplies.push(reply);
+      if (recentReplies.length > MAX_TRACKED_REPLIES) recentReplies.shift();
       return reply;
     },
     within: (reply, work) => context.run(reply, work),
     current: () => context.getStore() ?? null,
     find(address) {
-      const fits = (reply: Reply): boolean => reply.user === address.user && reply.isLive();
-      const here = context.getStore() ?? null;
-      if (here !== null && fits(here)) return here;
-      const place = address.thread ?? address.channel;
-      return open.findLast((reply) => fits(reply) && reply.channel === place) ?? null;
+      const matches = (reply: Reply): boolean => reply.user === address.user && reply.isLive();
+      const currentReply = context.getStore() ?? null;
+      if (currentReply !== null && matches(currentReply)) return currentReply;
+      const origin = address.thread ?? address.channel;
+      return recentReplies.findLast((reply) => matches(reply) && reply.channel === origin) ?? null;
     },
-    near({ channel, thread }) {
-      const here = context.getStore() ?? null;
-      const there = open.filter((reply) => reply.channel === (thread ?? channel));
-      return here ?? there.findLast((reply) => reply.isLive()) ?? there.at(-1) ?? null;
+    findRecent({ channel, thread }) {
+      const currentReply = context.getStore() ?? null;
+      const inChannel = recentReplies.filter((reply) => reply.channel === (thread ?? channel));
+      return currentReply ?? inChannel.findLast((reply) => reply.isLive()) ?? inChannel.at(-1) ?? null;
     },
   };
 }
 
-interface Life {
+interface ReplyOptions {
   readonly placeholder: boolean;
-  readonly until: number;
+  readonly expiresAt: number;
 }
 
 function createReply(
-  place: { readonly user: string; readonly channel: string },
-  ack: Ack,
-  life: Life,
+  origin: { readonly user: string; readonly channel: string },
+  responder: InteractionResponder,
+  options: ReplyOptions,
   clock: Pick<Clock, 'nowMs'>,
   log: Log,
 ): Reply {
-  let waiting = life.placeholder;
-  let said = false;
+  let hasPlaceholder = options.placeholder;
+  let hasReplied = false;
   let explained = false;
-  const isLive = (): boolean => clock.nowMs() < life.until;
-  const remove = async (): Promise<void> => {
-    if (!waiting || !isLive()) return;
-    waiting = false;
+  const isLive = (): boolean => clock.nowMs() < options.expiresAt;
+  const removePlaceholder = async (): Promise<void> => {
+    if (!hasPlaceholder || !isLive()) return;
+    hasPlaceholder = false;
     try {
-      await ack.deleteReply();
+      await responder.deleteReply();
     } catch {
-      // The person may have dismissed it; nothing depends on it.
+      // The user may have dismissed the placeholder already, which is harmless.
       log.debug('a placeholder could not be removed');
     }
   };
-  const say = (payload: Payload): Promise<string> => {
-    said = true;
-    if (!waiting) return ack.followUp(payload, 'person');
-    waiting = false;
-    return ack.editReply(payload);
+  const sendPrivately = (payload: DiscordPayload): Promise<string> => {
+    hasReplied = true;
+    if (!hasPlaceholder) return responder.followUp(payload, 'person');
+    hasPlaceholder = false;
+    return responder.editReply(payload);
   };
   return {
-    ...place,
-    get said() {
-      return said;
+    ...origin,
+    get hasReplied() {
+      return hasReplied;
     },
     isLive,
-    say,
-    async sayOpenly(payload, why) {
-      // A placeholder that still waits would take the words, and only the person would see them.
-      if (!explained || waiting) await say(why);
+    sendPrivately,
+    async sendPublicly(payload, explanation) {
+      // Resolve a pending placeholder first. Otherwise the follow-up would replace it and be visible only to the user.
+      if (!explained || hasPlaceholder) await sendPrivately(explanation);
       explained = true;
-      return ack.followUp(payload, 'all');
+      return responder.followUp(payload, 'all');
     },
-    edit: (id, payload) => ack.editMessage(id, payload),
-    published() {
-      said = true;
-      void remove();
+    edit: (id, payload) => responder.editMessage(id, payload),
+    markPublished() {
+      hasReplied = true;
+      void removePlaceholder();
     },
-    done: remove,
+    done: removePlaceholder,
   };
 }

@@ -1,10 +1,13 @@
-/** The roles of somebody who is not acting at this moment: whether an approval that they gave still counts. */
-import type { Api } from './api.ts';
-import { statusOf } from './errors.ts';
+/** Fetches a user's current roles, to check whether an earlier approval is still valid. */
+import type { DiscordApi } from './api.ts';
+import { getHttpStatus } from './errors.ts';
 
-/** Null when Discord can't say; who left the server has none. Never rejects. */
-export async function rolesNow(
-  api: Pick<Api, 'member'>,
+/**
+ * Fetches a user's current roles, to check whether an earlier approval is still valid. Returns no roles if the user has
+ * left the server, and null if the lookup fails. Never rejects.
+ */
+export async function fetchCurrentRoles(
+  api: Pick<DiscordApi, 'member'>,
   guildId: string,
   id: string,
 ): Promise<readonly string[] | null> {
@@ -12,6 +15,6 @@ export async function rolesNow(
     const { roles } = await api.member(guildId, id);
     return roles.map((role) => `discord:role:${role}`);
   } catch (error) {
-    return statusOf(error) === 404 ? [] : null;
+    return getHttpStatus(error) === 404 ? [] : null;
   }
 }

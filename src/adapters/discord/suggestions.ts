@@ -1,59 +1,62 @@
-/** Choices while somebody types: from the app, in time, within Discord's limits. An error or a slow answer is an empty list. */
+/**
+ * Fetches autocomplete choices from the app within Discord's time and size limits. An error or a timeout yields an
+ * empty list.
+ */
 import type { ApplicationCommandOptionChoiceData } from 'discord.js';
-import type { Choice, CommandShape, SuggestRequest, Surface } from '../../app/inbound/chat-api.ts';
-import { visibleLine } from '../../chat/visible.ts';
+import type { Choice, CommandShape, SuggestRequest, ChatApi } from '../../app/inbound/chat-api.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { cut } from '../chat-common/cut.ts';
-import { COMMAND, COMPONENT, INTERACTION } from './limits.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { COMMAND_LIMITS, COMPONENT_LIMITS, INTERACTION_LIMITS } from './limits.ts';
 
 interface SuggestDeps {
-  readonly surface: Pick<Surface, 'suggest'>;
+  readonly chatApi: Pick<ChatApi, 'suggest'>;
   readonly timers: Timers;
   readonly log: Log;
 }
 
-/** Leaves time for the way back. */
-const PATIENCE_MS = INTERACTION.firstAnswerMs / 2;
+/** Half of Discord's acknowledgment deadline, which leaves time for the response to reach Discord. */
+const TIMEOUT_MS = INTERACTION_LIMITS.ackTimeoutMs / 2;
 
-export async function suggestInTime(
-  { surface, timers, log }: SuggestDeps,
+export async function fetchSuggestions(
+  { chatApi, timers, log }: SuggestDeps,
   request: SuggestRequest,
 ): Promise<readonly Choice[]> {
-  const done = new AbortController();
-  const late = timers.sleep(PATIENCE_MS, done.signal).then((): readonly Choice[] => []);
+  const cancelTimeout = new AbortController();
+  const timedOut = timers.sleep(TIMEOUT_MS, cancelTimeout.signal).then((): readonly Choice[] => []);
   try {
-    return await Promise.race([surface.suggest(request), late]);
+    return await Promise.race([chatApi.suggest(request), timedOut]);
   } catch (error) {
     log.warn('suggestions failed', { command: request.command, param: request.param });
     log.debug('suggestions failed because', { error: String(error) });
     return [];
   } finally {
-    done.abort();
+    cancelTimeout.abort();
   }
 }
 
-export function choicesOf(choices: readonly Choice[]): ApplicationCommandOptionChoiceData<string>[] {
+export function toAutocompleteChoices(choices: readonly Choice[]): ApplicationCommandOptionChoiceData<string>[] {
   return choices
-    .filter(({ value }) => value !== '' && value.length <= COMMAND.choiceValue)
-    .slice(0, COMMAND.choices)
-    .map(({ label, value }) => ({ name: cut(visibleLine(label), COMMAND.choiceName) || value, value }));
+    .filter(({ value }) => value !== '' && value.length <= COMMAND_LIMITS.choiceValue)
+    .slice(0, COMMAND_LIMITS.choices)
+    .map(({ label, value }) => ({ name: truncate(toVisibleLine(label), COMMAND_LIMITS.choiceName) || value, value }));
 }
 
-/** For the lists of a form: the parameters whose values the app knows. */
-export async function suggestFields(
+/** Fetches select menu options for the cluster parameters of a command's form. */
+export async function fetchFormChoices(
   deps: SuggestDeps,
   command: CommandShape,
   person: Person,
 ): Promise<Readonly<Record<string, readonly Choice[]>>> {
-  const names = (command.form ?? []).slice(0, COMPONENT.modalParts);
-  const known = names.filter((name) => command.params[name]?.type.kind === 'cluster');
+  const names = (command.form ?? []).slice(0, COMPONENT_LIMITS.modalParts);
+  const clusterParams = names.filter((name) => command.params[name]?.type.kind === 'cluster');
   const lists = await Promise.all(
-    known.map(async (param) => {
+    clusterParams.map(async (param) => {
       const request = { person, command: command.name, param, typed: '' };
-      return [param, await suggestInTime(deps, request)] as const;
+      return [param, await fetchSuggestions(deps, request)] as const;
     }),
   );
-  // As many as there may be: a list that is full may lack one.
-  return Object.fromEntries(lists.filter(([, choices]) => choices.length < COMMAND.choices));
+  // Skip a list that has reached the maximum number of choices, because it may be incomplete.
+  return Object.fromEntries(lists.filter(([, choices]) => choices.length < COMMAND_LIMITS.choices));
 }

@@ -1,44 +1,52 @@
 /**
- * Registration of the commands with Discord: one by one, and only those that differ from the definitions. In bulk Discord would take
- * away what other programs registered, and refuse it all where the application has an Activity
- * (https://discord.com/developers/docs/interactions/application-commands#bulk-overwrite-global-application-commands). Owns the
- * comparison, which knows what Discord adds by itself and leaves out.
+ * Registers, lists and removes Lockstep's Discord commands. Only commands that differ from their definition are
+ * registered, one at a time. A bulk overwrite would delete commands registered by other programs, and fails if the
+ * application has an Activity
+ * (https://discord.com/developers/docs/interactions/application-commands#bulk-overwrite-global-application-commands).
+ *
+ * Commands that are registered both globally and in a server appear twice, so either set can be removed.
  */
-import type { Api } from './api.ts';
+import type { DiscordApi } from './api.ts';
 import type { CommandJson } from './registration.ts';
 
-export type Synced =
+export type SyncResult =
   | { readonly kind: 'unchanged'; readonly commands: number }
   | { readonly kind: 'changed'; readonly names: readonly string[]; readonly commands: number };
 
-/** Rejects with what the library throws. `guild` null: for every server. */
+/**
+ * Registers the missing and changed commands in a server, or globally if `guild` is null. Rejects with discord.js
+ * errors.
+ */
 export async function syncCommands(
-  api: Pick<Api, 'commands' | 'putCommand'>,
+  api: Pick<DiscordApi, 'commands' | 'putCommand'>,
   application: string,
   guild: string | null,
-  wanted: readonly CommandJson[],
-): Promise<Synced> {
-  const there = await api.commands(application, guild);
-  const differing = differingCommands(there, wanted);
-  if (differing.length === 0) return { kind: 'unchanged', commands: wanted.length };
-  for (const command of differing) await api.putCommand(application, guild, command);
-  return { kind: 'changed', names: differing.map(({ name }) => name), commands: wanted.length };
+  definitions: readonly CommandJson[],
+): Promise<SyncResult> {
+  const registered = await api.commands(application, guild);
+  const outdated = listOutdatedCommands(registered, definitions);
+  if (outdated.length === 0) return { kind: 'unchanged', commands: definitions.length };
+  for (const command of outdated) await api.putCommand(application, guild, command);
+  return { kind: 'changed', names: outdated.map(({ name }) => name), commands: definitions.length };
 }
 
-/** Those of ours that are missing there, or say something else. */
-export function differingCommands<T extends object>(there: readonly object[], wanted: readonly T[]): readonly T[] {
-  const known = new Map(there.map((command) => [keyOf(command), normalise(command)]));
-  return wanted.filter((command) => known.get(keyOf(command)) !== normalise(command));
+/** Lists the defined commands that are not registered or whose registration differs. */
+export function listOutdatedCommands<T extends object>(
+  registered: readonly object[],
+  definitions: readonly T[],
+): readonly T[] {
+  const registeredByKey = new Map(registered.map((command) => [getCommandKey(command), normalize(command)]));
+  return definitions.filter((command) => registeredByKey.get(getCommandKey(command)) !== normalize(command));
 }
 
-/** A slash command and a message command may share a name. */
-export function keyOf(command: object): string {
-  const { type, name } = record(command);
+/** Identifies a command by type and name, because a slash command and a message command can share a name. */
+export function getCommandKey(command: object): string {
+  const { type, name } = toRecord(command);
   return `${typeof type === 'number' ? type : 1}:${typeof name === 'string' ? name : ''}`;
 }
 
-/** What one says and Discord keeps; ids, versions, defaults and what an admin of the server changed are left out. */
-const KEPT = [
+/** The fields that are compared. IDs, versions, default values and overrides by server admins are ignored. */
+const COMPARED_FIELDS = [
   'name',
   'description',
   'type',
@@ -50,30 +58,31 @@ const KEPT = [
   'max_length',
 ];
 
-function normalise(command: object): string {
-  return JSON.stringify(normaliseValue({ type: 1, ...command }));
+function normalize(command: object): string {
+  return JSON.stringify(normalizeValue({ type: 1, ...command }));
 }
 
-function normaliseValue(value: object): Readonly<Record<string, unknown>> {
-  const source = record(value);
-  const kept: Record<string, unknown> = {};
-  for (const key of KEPT) {
-    const each = source[key];
-    if (each !== undefined && each !== null && each !== false && each !== '') kept[key] = each;
+function normalizeValue(value: object): Readonly<Record<string, unknown>> {
+  const source = toRecord(value);
+  const normalized: Record<string, unknown> = {};
+  for (const key of COMPARED_FIELDS) {
+    const fieldValue = source[key];
+    if (fieldValue !== undefined && fieldValue !== null && fieldValue !== false && fieldValue !== '')
+      normalized[key] = fieldValue;
   }
   if (isList(source['choices']) && source['choices'].length > 0) {
-    kept['choices'] = source['choices'].map((choice) => [record(choice)['name'], record(choice)['value']]);
+    normalized['choices'] = source['choices'].map((choice) => [toRecord(choice)['name'], toRecord(choice)['value']]);
   }
   if (isList(source['options']) && source['options'].length > 0) {
-    kept['options'] = source['options'].map((option) => normaliseValue(record(option)));
+    normalized['options'] = source['options'].map((option) => normalizeValue(toRecord(option)));
   }
-  return kept;
+  return normalized;
 }
 
 function isList(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
 }
 
-function record(value: unknown): Readonly<Record<string, unknown>> {
+function toRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -1,105 +1,110 @@
 /**
- * Threads: a thread that starts from a message has that message's id, so an address needs no other. Owns making one when it is missing,
- * waking one that was archived, and the way round when neither works: a reply to the root message in the channel.
+ * Posts to Discord threads, creating or unarchiving them as needed. If a thread is unusable, the message is posted in
+ * the channel as a reply to the root message. A thread has the same ID as its root message, so an address needs only
+ * that ID.
  */
-import { visibleLine } from '../../chat/visible.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded, type Bounded } from '../chat-common/bounded.ts';
-import { cut } from '../chat-common/cut.ts';
-import type { Api } from './api.ts';
-import { codeOf, wayRound } from './errors.ts';
-import { unescape } from './escape.ts';
-import { THREAD } from './limits.ts';
-import { CODES } from './refusals.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import { truncate } from '../chat-common/cut.ts';
+import type { DiscordApi } from './api.ts';
+import { getErrorCode, getFallbackKind } from './errors.ts';
+import { unescapeMarkdown } from './escape.ts';
+import { THREAD_LIMITS } from './limits.ts';
+import { ERROR_CODES } from './refusals.ts';
 
-/** Where a message of ours stands. */
-export interface Spot {
+/** The channel and summary of a message that Lockstep posted. */
+export interface PostedMessage {
   readonly channel: string;
   readonly summary: string;
 }
 
-/** Sends into a channel or thread; `under` is the message to reply to where a thread can't be used. */
-type Send<T> = (channel: string, under: string | null) => Promise<T>;
+/** Posts to a channel or thread. `replyTo` is the message to reply to when a thread cannot be used. */
+type Send<T> = (channel: string, replyTo: string | null) => Promise<T>;
 
 export interface Threads {
-  into<T>(address: Address, summary: string, send: Send<T>): Promise<T>;
-  /** Does it; when the thread is archived, wakes it and does it again. */
-  awake<T>(channel: string, work: () => Promise<T>): Promise<T>;
+  sendTo<T>(address: Address, summary: string, send: Send<T>): Promise<T>;
+  /** Runs `work`. If the thread is archived, unarchives it and runs `work` again. */
+  withUnarchive<T>(channel: string, work: () => Promise<T>): Promise<T>;
 }
 
-interface Deps {
-  readonly api: Pick<Api, 'startThread' | 'unarchive' | 'getMessage'>;
+interface ThreadsDeps {
+  readonly api: Pick<DiscordApi, 'startThread' | 'unarchive' | 'getMessage'>;
   readonly log: Log;
-  readonly spots: Bounded<Spot>;
+  readonly postedMessages: BoundedMap<PostedMessage>;
 }
 
-export function createThreads({ api, log, spots }: Deps): Threads {
-  const known = createBounded<true>(2000);
+export function createThreads({ api, log, postedMessages }: ThreadsDeps): Threads {
+  const existingThreads = createBoundedMap<true>(2000);
 
-  async function awake<T>(channel: string, work: () => Promise<T>): Promise<T> {
+  async function withUnarchive<T>(channel: string, work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (error) {
-      if (codeOf(error) !== CODES.archived) throw error;
+      if (getErrorCode(error) !== ERROR_CODES.archived) throw error;
       await api.unarchive(channel);
       return work();
     }
   }
 
-  async function start(address: Address, root: string, summary: string): Promise<void> {
-    const name = await nameOf(address.channel, root, summary);
+  async function createThread(address: Address, root: string, summary: string): Promise<void> {
+    const name = await resolveThreadName(address.channel, root, summary);
     try {
       await api.startThread(address.channel, root, name);
     } catch (error) {
-      if (codeOf(error) !== CODES.threadExists) throw error;
+      if (getErrorCode(error) !== ERROR_CODES.threadExists) throw error;
     }
-    known.set(root, true);
+    existingThreads.set(root, true);
   }
 
-  async function nameOf(channel: string, root: string, summary: string): Promise<string> {
-    const words = spots.get(root)?.summary ?? (await readSummary(channel, root)) ?? summary;
-    const name = cut(visibleLine(words).trim(), THREAD.name);
+  async function resolveThreadName(channel: string, root: string, summary: string): Promise<string> {
+    const title = postedMessages.get(root)?.summary ?? (await fetchSummary(channel, root)) ?? summary;
+    const name = truncate(toVisibleLine(title).trim(), THREAD_LIMITS.name);
     return name === '' ? 'Lockstep' : name;
   }
 
-  /** After a restart the root card's own words are still there: they are ours. */
-  async function readSummary(channel: string, root: string): Promise<string | null> {
+  /** Reads the summary from the root card, which Lockstep posted but no longer has in memory after a restart. */
+  async function fetchSummary(channel: string, root: string): Promise<string | null> {
     try {
       const { content } = await api.getMessage(channel, root);
-      return content === '' ? null : unescape(content);
+      return content === '' ? null : unescapeMarkdown(content);
     } catch {
       return null;
     }
   }
 
-  async function inThread<T>(address: Address, root: string, summary: string, send: Send<T>): Promise<T> {
-    if (!known.has(root) && spots.has(root)) await start(address, root, summary);
+  async function sendInThread<T>(address: Address, root: string, summary: string, send: Send<T>): Promise<T> {
+    if (!existingThreads.has(root) && postedMessages.has(root)) await createThread(address, root, summary);
     try {
-      const sent = await awake(root, () => send(root, null));
-      known.set(root, true);
+      const sent = await withUnarchive(root, () => send(root, null));
+      existingThreads.set(root, true);
       return sent;
     } catch (error) {
-      if (codeOf(error) !== CODES.unknownChannel) throw error;
-      await start(address, root, summary);
+      if (getErrorCode(error) !== ERROR_CODES.unknownChannel) throw error;
+      await createThread(address, root, summary);
       return send(root, null);
     }
   }
 
   return {
-    awake,
-    async into(address, summary, send) {
+    withUnarchive,
+    async sendTo(address, summary, send) {
       const root = address.thread;
       if (root === null) return send(address.channel, null);
-      const home = spots.get(root)?.channel;
-      // The root stands in a thread itself, where no other can begin.
-      if (home !== undefined && home !== address.channel) return send(home, root);
+      const rootChannel = postedMessages.get(root)?.channel;
+      // The root message is itself in a thread, and threads cannot be nested.
+      if (rootChannel !== undefined && rootChannel !== address.channel) return send(rootChannel, root);
       try {
-        return await inThread(address, root, summary, send);
+        return await sendInThread(address, root, summary, send);
       } catch (error) {
-        // Deleted, locked, one too many; or the bot may write in the channel and not in threads.
-        if (wayRound(error) !== 'channel' && wayRound(error) !== 'answer') throw error;
-        log.warn('a thread can not be used; the answer goes to the channel', { thread: root, code: codeOf(error) });
+        // Fall back to the channel if the thread is deleted or locked, the thread limit is reached, or the bot cannot
+        // post in threads.
+        if (getFallbackKind(error) !== 'channel' && getFallbackKind(error) !== 'answer') throw error;
+        log.warn('a thread can not be used; the answer goes to the channel', {
+          thread: root,
+          code: getErrorCode(error),
+        });
         return send(address.channel, root);
       }
     },

@@ -1,17 +1,17 @@
 /**
- * SVG → PNG with resvg, off the main thread. Owns the fonts: two of DejaVu from their package and none of the machine, so that a
- * picture looks the same everywhere. Loaded at the first picture: a process that draws none pays nothing.
+ * Renders SVG to PNG with resvg, off the main thread. Uses two bundled DejaVu fonts and no system fonts, so that images
+ * look the same on every host. resvg is loaded on first use.
  */
 import { createRequire } from 'node:module';
 import { err, ok } from '../../domain/common/result.ts';
-import type { Picture } from '../../ports/image.ts';
+import type { ImageRenderer } from '../../ports/image.ts';
 
 const require = createRequire(import.meta.url);
-const FAMILY = 'DejaVu Sans';
-/** Sharp on a phone, and far below every chat's limit. */
+const FONT_FAMILY = 'DejaVu Sans';
+/** Scale factor that looks sharp on a phone and keeps files well below the chat platforms' size limits. */
 const ZOOM = 1.5;
 
-export function createPicture(): Picture {
+export function createImageRenderer(): ImageRenderer {
   return {
     async png(svg) {
       try {
@@ -23,8 +23,8 @@ export function createPicture(): Picture {
               require.resolve('dejavu-fonts-ttf/ttf/DejaVuSans.ttf'),
               require.resolve('dejavu-fonts-ttf/ttf/DejaVuSans-Bold.ttf'),
             ],
-            defaultFontFamily: FAMILY,
-            sansSerifFamily: FAMILY,
+            defaultFontFamily: FONT_FAMILY,
+            sansSerifFamily: FONT_FAMILY,
           },
           fitTo: { mode: 'zoom', value: ZOOM },
           logLevel: 'off',

@@ -1,55 +1,55 @@
 /**
- * A small HTTP server for probes and scrapers: text alone, read alone, nobody is asked who he is. Owns the paths and that a port which
- * is taken is tried again, since the service before this one may still be finishing its step.
+ * Minimal read-only HTTP server for health checks and metrics scrapes. It serves text only and has no authentication.
+ * If the port is in use, listening is retried, because the previous Lockstep process may still be finishing a step.
  */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { Log, Timers } from '../../ports/system.ts';
-import { notReadWords, onlyReadWords } from '../../messages/cli/service.ts';
+import { formatEndpointError, formatMethodNotAllowed } from '../../messages/cli/service.ts';
 
-export interface Page {
+export interface EndpointResponse {
   readonly status: 200 | 503;
   readonly text: string;
-  /** Plain text when left out. */
+  /** Defaults to plain text. */
   readonly contentType?: string;
 }
 
-export interface PagesOptions {
+export interface MetricsServerOptions {
   readonly port: number;
   readonly host: string;
-  /** Path → what it says now. */
-  readonly pages: Readonly<Record<string, () => Page | Promise<Page>>>;
+  /** Request handlers by URL path. */
+  readonly pages: Readonly<Record<string, () => EndpointResponse | Promise<EndpointResponse>>>;
   readonly timers: Timers;
   readonly log: Pick<Log, 'info' | 'warn' | 'error'>;
 }
 
-export interface PagesServer {
-  /** Resolves with the port once it listens; null when it was stopped before. */
+export interface MetricsServer {
+  /** Resolves with the port once the server is listening, or with null if the server was stopped first. */
   readonly listening: Promise<number | null>;
   stop(): Promise<void>;
 }
 
-const RETRY_MS = 5_000;
-const PLAIN = 'text/plain; charset=utf-8';
+const RETRY_DELAY_MS = 5_000;
+const PLAIN_TEXT = 'text/plain; charset=utf-8';
 
-export function servePages(options: PagesOptions): PagesServer {
+export function startMetricsServer(options: MetricsServerOptions): MetricsServer {
   const { log, timers } = options;
   const stopping = new AbortController();
   const server = createServer((request, response) => {
     const path = (request.url ?? '').split('?')[0] ?? '';
-    const page = Object.hasOwn(options.pages, path) ? options.pages[path] : undefined;
-    const answer = (status: number, text: string, contentType = PLAIN): void => {
+    const handler = Object.hasOwn(options.pages, path) ? options.pages[path] : undefined;
+    const respond = (status: number, text: string, contentType = PLAIN_TEXT): void => {
       response.writeHead(status, { 'content-type': contentType, 'cache-control': 'no-store' }).end(text);
     };
-    if (page === undefined) return answer(404, `There are ${Object.keys(options.pages).join(', ')}.\n`);
-    if (request.method !== 'GET' && request.method !== 'HEAD') return answer(405, `${onlyReadWords()}\n`);
+    if (handler === undefined) return respond(404, `There are ${Object.keys(options.pages).join(', ')}.\n`);
+    if (request.method !== 'GET' && request.method !== 'HEAD') return respond(405, `${formatMethodNotAllowed()}\n`);
     Promise.resolve()
-      .then(page)
+      .then(handler)
       .then(
-        ({ status, text, contentType }) => answer(status, text, contentType),
+        ({ status, text, contentType }) => respond(status, text, contentType),
         (cause: unknown) => {
           log.error('a page for whoever watches could not be made', { path }, cause);
-          answer(503, `${notReadWords()}\n`);
+          respond(503, `${formatEndpointError()}\n`);
         },
       );
   });
@@ -65,19 +65,23 @@ export function servePages(options: PagesOptions): PagesServer {
     },
   };
 
-  async function listen(it: Server, { port, host }: PagesOptions, stopped: AbortSignal): Promise<number | null> {
-    let told = '';
+  async function listen(
+    httpServer: Server,
+    { port, host }: MetricsServerOptions,
+    stopped: AbortSignal,
+  ): Promise<number | null> {
+    let lastLoggedReason = '';
     while (!stopped.aborted) {
       try {
-        it.listen(port, host);
-        await once(it, 'listening');
-        const address = it.address();
+        httpServer.listen(port, host);
+        await once(httpServer, 'listening');
+        const address = httpServer.address();
         return address !== null && typeof address === 'object' ? address.port : port;
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        if (reason !== told) log.warn('nobody can read /metrics yet: this is tried again', { reason });
-        told = reason;
-        await timers.sleep(RETRY_MS, stopped);
+        if (reason !== lastLoggedReason) log.warn('nobody can read /metrics yet: this is tried again', { reason });
+        lastLoggedReason = reason;
+        await timers.sleep(RETRY_DELAY_MS, stopped);
       }
     }
     return null;

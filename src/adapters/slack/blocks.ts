@@ -1,38 +1,41 @@
 /**
- * Blocks of the neutral model → parts in Slack's `mrkdwn`, every text escaped. Pure. Remote output stands in fences alone. A picture
- * is a file of its own below the message: here stands its name.
+ * Renders platform-neutral message blocks as Slack `mrkdwn`, escaping all text. Command output appears only inside code
+ * fences. An image is uploaded separately in the message's thread, so its block shows only its name.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { visibleLine } from '../../chat/visible.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { cut } from '../chat-common/cut.ts';
-import type { Part } from './clamp.ts';
-import { boldText, escapeText, fenceLines, guardLine, linkTarget, monoText } from './escape.ts';
-import { TABLE_COLUMNS } from './limits.ts';
+import { truncate } from '../chat-common/cut.ts';
+import type { MessagePart } from './clamp.ts';
+import { formatBold, escapeText, toFenceLines, escapeLineStart, toLinkTarget, formatInlineCode } from './escape.ts';
+import { MAX_TABLE_WIDTH } from './limits.ts';
 import { gridLines, listItem } from '../../chat/table.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-const PERSON = /^slack:([UW][A-Z0-9]{1,20})$/;
-const GROUP = /^slack:group:(S[A-Z0-9]{1,20})$/;
-const LONGEST_TITLE = 200;
-/** A folded block of more lines is one line of small print: its beginning alone says nothing. */
-const FOLD_ABOVE = 6;
+const USER_PRINCIPAL = /^slack:([UW][A-Z0-9]{1,20})$/;
+const GROUP_PRINCIPAL = /^slack:group:(S[A-Z0-9]{1,20})$/;
+const MAX_TITLE_LENGTH = 200;
+/**
+ * A foldable code block with more lines than this is replaced by a one-line note, because its first lines alone are of
+ * no use.
+ */
+const MAX_UNFOLDED_LINES = 6;
 
 export interface BlockParts {
-  readonly parts: readonly Part[];
-  /** What folding hid, in words. */
+  readonly parts: readonly MessagePart[];
+  /** Descriptions of the content that was folded. */
   readonly folded: readonly string[];
 }
 
 export function renderBlock(block: Block): BlockParts {
   switch (block.kind) {
     case 'heading':
-      return shown('text', boldText(block.text));
+      return toSinglePart('text', formatBold(block.text));
     case 'text':
-      return shown('text', inlineLine(block.parts));
+      return toSinglePart('text', formatLine(block.parts));
     case 'note':
-      return shown('note', inlineLine(block.parts));
+      return toSinglePart('note', formatLine(block.parts));
     case 'divider':
       return { parts: [{ kind: 'divider' }], folded: [] };
     case 'fields':
@@ -42,85 +45,88 @@ export function renderBlock(block: Block): BlockParts {
     case 'code':
       return renderCode(block);
     case 'image':
-      return shown('note', SLACK_DELIVERY.pictureInThread(escapeText(block.alt), monoText(block.file)));
+      return toSinglePart('note', SLACK_DELIVERY.imageInThread(escapeText(block.alt), formatInlineCode(block.file)));
     default:
       return assertNever(block);
   }
 }
 
-/** A part without text would be refused. */
-function shown(kind: 'text' | 'note', text: string): BlockParts {
+/** Wraps text in a single part. Blank text yields no part, because Slack rejects empty blocks. */
+function toSinglePart(kind: 'text' | 'note', text: string): BlockParts {
   return { parts: text.trim() === '' ? [] : [{ kind, text }], folded: [] };
 }
 
-function inlineLine(parts: readonly Inline[]): string {
-  return guardLine(parts.map(inlinePart).join(''));
+function formatLine(parts: readonly Inline[]): string {
+  return escapeLineStart(parts.map(formatInline).join(''));
 }
 
-function inlinePart(part: Inline): string {
+function formatInline(part: Inline): string {
   switch (part.kind) {
     case 'plain':
       return escapeText(part.text);
     case 'strong':
-      return boldText(part.text);
+      return formatBold(part.text);
     case 'mono':
-      return monoText(part.text);
+      return formatInlineCode(part.text);
     case 'time':
-      // One clock on a card: Slack's own dates are in each reader's zone, beside logs in UTC.
+      // Always show UTC, to match the logs. Slack's date formatting would use each reader's time zone.
       return shortTime(part.at);
     case 'user': {
-      const id = PERSON.exec(part.principal)?.[1];
+      const id = USER_PRINCIPAL.exec(part.principal)?.[1];
       if (id !== undefined) return `<@${id}>`;
       // https://docs.slack.dev/messaging/formatting-message-text#mentioning-groups
-      const group = GROUP.exec(part.principal)?.[1];
+      const group = GROUP_PRINCIPAL.exec(part.principal)?.[1];
       return group === undefined ? escapeText(part.name) : `<!subteam^${group}>`;
     }
     case 'link': {
-      const url = linkTarget(part.url);
-      const words = escapeText(part.text).replaceAll('|', '¦');
-      return url === null ? `${words} (${escapeText(part.url)})` : `<${url}|${words === '' ? url : words}>`;
+      const url = toLinkTarget(part.url);
+      const label = escapeText(part.text).replaceAll('|', '¦');
+      return url === null ? `${label} (${escapeText(part.url)})` : `<${url}|${label === '' ? url : label}>`;
     }
     default:
       return assertNever(part);
   }
 }
 
-/** A line each: two columns are two lines on a phone. */
+/** Renders one field per line, because Slack's two-column layout takes two lines per field on a phone. */
 function renderFields(fields: Extract<Block, { kind: 'fields' }>['fields']): BlockParts {
-  const lines = fields.map(({ label, value }) => `${boldText(label)}  ${inlineLine(value)}`.trim());
-  return shown('text', lines.filter((line) => line !== '').join('\n'));
+  const lines = fields.map(({ label, value }) => `${formatBold(label)}  ${formatLine(value)}`.trim());
+  return toSinglePart('text', lines.filter((line) => line !== '').join('\n'));
 }
 
-/** Too wide for columns it is a list: a phone breaks the lines of a fence wherever they end. */
+/**
+ * Renders a table as a code block, or as a list if it is too wide, because phones wrap long code block lines at
+ * arbitrary points.
+ */
 function renderTable(block: Extract<Block, { kind: 'table' }>): BlockParts {
-  const columns = block.columns.map(visibleLine);
-  const rows = block.rows.map((row) => row.map(visibleLine));
+  const columns = block.columns.map(toVisibleLine);
+  const rows = block.rows.map((row) => row.map(toVisibleLine));
   if (rows.length === 0) return { parts: [], folded: [] };
-  const grid = gridLines(columns, rows, TABLE_COLUMNS);
-  const bare = grid === null;
+  const grid = gridLines(columns, rows, MAX_TABLE_WIDTH);
+  const isUnfenced = grid === null;
   const lines =
-    grid?.flatMap((line) => fenceLines(line)) ??
-    [namesLine(columns), ...rows.map((row) => itemLine(columns, row))].filter((line) => line !== '');
-  return { parts: [{ kind: 'fenced', title: '', lines, name: 'the table', bare }], folded: [] };
+    grid?.flatMap((line) => toFenceLines(line)) ??
+    [formatHeaderLine(columns), ...rows.map((row) => formatListItem(columns, row))].filter((line) => line !== '');
+  return { parts: [{ kind: 'fenced', title: '', lines, name: 'the table', isUnfenced }], folded: [] };
 }
 
-/** What the cells of each line are. */
-function namesLine(columns: readonly string[]): string {
-  return guardLine(escapeText(columns.filter((name) => name.trim() !== '').join(' · ')));
+/** Formats the column names as the header line of a table that is rendered as a list. */
+function formatHeaderLine(columns: readonly string[]): string {
+  return escapeLineStart(escapeText(columns.filter((name) => name.trim() !== '').join(' · ')));
 }
 
-function itemLine(columns: readonly string[], row: readonly string[]): string {
+function formatListItem(columns: readonly string[], row: readonly string[]): string {
   const { head, rest } = listItem(columns, row);
-  return guardLine(`${boldText(head)}  ${escapeText(rest)}`.trim());
+  return escapeLineStart(`${formatBold(head)}  ${escapeText(rest)}`.trim());
 }
 
 function renderCode(block: Extract<Block, { kind: 'code' }>): BlockParts {
-  const lines = fenceLines(block.text.replace(/\n+$/, ''));
-  const title = block.title === null ? '' : guardLine(escapeText(cut(block.title, LONGEST_TITLE)));
+  const lines = toFenceLines(block.text.replace(/\n+$/, ''));
+  const title = block.title === null ? '' : escapeLineStart(escapeText(truncate(block.title, MAX_TITLE_LENGTH)));
   const name = title === '' ? 'the output' : `“${title.replace(/:$/, '')}”`;
-  if (block.fold === true && lines.length > FOLD_ABOVE) {
-    const small = `${title === '' ? escapeText(name) : title} ${lines.length} lines, folded`;
-    return { parts: [{ kind: 'note', text: small }], folded: [`${lines.length} lines of ${name}`] };
+  if (block.fold === true && lines.length > MAX_UNFOLDED_LINES) {
+    const note = `${title === '' ? escapeText(name) : title} ${lines.length} lines, folded`;
+    return { parts: [{ kind: 'note', text: note }], folded: [`${lines.length} lines of ${name}`] };
   }
-  return { parts: [{ kind: 'fenced', title, lines, name, bare: false }], folded: [] };
+  return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false }], folded: [] };
 }

@@ -1,59 +1,69 @@
 /**
- * The budget of one message: every part within its own ceiling, then the largest made shorter until all of it fits. What fell off is
- * returned in words, and the message shows it. Pure. The last part (what to type next) is never dropped.
+ * Fits message parts into Slack's size limits. Each part is first cut to its own limit, then the largest is shortened
+ * until the whole message fits. Describes what was omitted so that the message can say so. The last part, which holds
+ * the next command to run, is never dropped.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { fit, type Scale, type Work } from '../chat-common/budget.ts';
-import { FENCE_COST, fencedText, keepLines, type Fenced } from '../chat-common/fenced.ts';
-import { cutEscaped } from './escape.ts';
-import { MESSAGE } from './limits.ts';
+import { fitParts, type PartSizer, type FitItem } from '../chat-common/budget.ts';
+import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
+import { truncateEscaped } from './escape.ts';
+import { MESSAGE_LIMITS } from './limits.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-export type Part =
+export type MessagePart =
   | { readonly kind: 'header'; readonly text: string }
-  /** `mrkdwn`, escaped. */
+  /** Text in escaped `mrkdwn`. */
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'note'; readonly text: string }
-  | Fenced
+  | FencedPart
   | { readonly kind: 'divider' };
 
-export interface Clamped {
-  readonly parts: readonly Part[];
-  /** What is missing, in words; empty when everything is there. */
-  readonly fell: readonly string[];
+export interface ClampResult {
+  readonly parts: readonly MessagePart[];
+  /** Descriptions of the omitted content. Empty if nothing was omitted. */
+  readonly omitted: readonly string[];
 }
 
-/** A line break is two characters in JSON; so are quotation marks. What a block costs besides its text. */
-const BLOCK_COST = 90;
-const SMALLEST = 200;
-const LONGEST_LINE = 600;
+/**
+ * JSON characters that a block takes in addition to its text. The text is measured as JSON too, where a line break or
+ * quotation mark takes two characters.
+ */
+const BLOCK_OVERHEAD = 90;
+const MIN_PART_LENGTH = 200;
+const MAX_LINE_LENGTH = 600;
 
-/** `budget` is in characters of JSON, `most` in blocks. */
-export function clamp(parts: readonly Part[], budget: number, most: number): Clamped {
-  const works: Work<Part>[] = mergeTexts(parts, most).map((part) => ({ part, lost: 0, cutText: false }));
-  for (const work of works) shrink(work, ceilingOf(work.part));
-  const dropped = fit(works, { size: budget, parts: most }, SCALE);
-  return { parts: works.map(({ part }) => part), fell: describe(works, dropped) };
+/** Shortens the parts to fit `budget` characters of JSON and `limit` blocks. */
+export function clampParts(parts: readonly MessagePart[], budget: number, limit: number): ClampResult {
+  const items: FitItem<MessagePart>[] = mergeTexts(parts, limit).map((part) => ({
+    part,
+    droppedLines: 0,
+    isTruncated: false,
+  }));
+  for (const item of items) shrink(item, getMaxLength(item.part));
+  const dropped = fitParts(items, { size: budget, parts: limit }, SIZER);
+  return { parts: items.map(({ part }) => part), omitted: describeOmissions(items, dropped) };
 }
 
-/** Neighbours become one section where there would be too many blocks. */
-function mergeTexts(parts: readonly Part[], most: number): readonly Part[] {
-  if (parts.length <= most) return parts;
-  const merged: Part[] = [];
+/** Merges adjacent text parts into one section if the message would otherwise have too many blocks. */
+function mergeTexts(parts: readonly MessagePart[], limit: number): readonly MessagePart[] {
+  if (parts.length <= limit) return parts;
+  const merged: MessagePart[] = [];
   for (const part of parts) {
-    const before = merged.at(-1);
+    const previous = merged.at(-1);
     const fits =
-      before?.kind === 'text' && part.kind === 'text' && before.text.length + part.text.length < MESSAGE.sectionText;
-    if (fits) merged[merged.length - 1] = { kind: 'text', text: `${before.text}\n${part.text}` };
+      previous?.kind === 'text' &&
+      part.kind === 'text' &&
+      previous.text.length + part.text.length < MESSAGE_LIMITS.sectionText;
+    if (fits) merged[merged.length - 1] = { kind: 'text', text: `${previous.text}\n${part.text}` };
     else merged.push(part);
   }
   return merged;
 }
 
-function textOf(part: Part): string {
+function formatPart(part: MessagePart): string {
   switch (part.kind) {
     case 'fenced':
-      return fencedText(part);
+      return formatFencedPart(part);
     case 'divider':
       return '';
     case 'header':
@@ -65,53 +75,55 @@ function textOf(part: Part): string {
   }
 }
 
-function sizeOf(part: Part): number {
-  return JSON.stringify(textOf(part)).length + BLOCK_COST;
+function sizeOf(part: MessagePart): number {
+  return JSON.stringify(formatPart(part)).length + BLOCK_OVERHEAD;
 }
 
-function ceilingOf(part: Part): number {
-  return (part.kind === 'note' ? MESSAGE.contextText : MESSAGE.sectionText) - 20;
+function getMaxLength(part: MessagePart): number {
+  return (part.kind === 'note' ? MESSAGE_LIMITS.contextText : MESSAGE_LIMITS.sectionText) - 20;
 }
 
-const SCALE: Scale<Part> = {
+const SIZER: PartSizer<MessagePart> = {
   sizeOf,
   gap: 0,
   isShrinkable(part, isLast) {
-    if (sizeOf(part) <= SMALLEST + BLOCK_COST) return false;
+    if (sizeOf(part) <= MIN_PART_LENGTH + BLOCK_OVERHEAD) return false;
     return part.kind === 'fenced' || part.kind === 'note' || (part.kind === 'text' && !isLast);
   },
-  shrink: (work, size) => shrink(work, Math.max(SMALLEST, size - 20)),
+  shrink: (item, size) => shrink(item, Math.max(MIN_PART_LENGTH, size - 20)),
 };
 
-function shrink(work: Work<Part>, most: number): void {
-  const { part } = work;
+function shrink(item: FitItem<MessagePart>, limit: number): void {
+  const { part } = item;
   if (part.kind === 'text' || part.kind === 'note') {
-    if (part.text.length <= most) return;
-    work.part = { ...part, text: cutEscaped(part.text, most) };
-    work.cutText = true;
+    if (part.text.length <= limit) return;
+    item.part = { ...part, text: truncateEscaped(part.text, limit) };
+    item.isTruncated = true;
   } else if (part.kind === 'fenced') {
-    shrinkFence(work, part, most);
+    shrinkFence(item, part, limit);
   }
 }
 
-function shrinkFence(work: Work<Part>, part: Fenced, most: number): void {
-  const title = cutEscaped(part.title, 250);
-  const room = most - FENCE_COST - title.length - 1;
-  const kept = keepLines(part.lines, room, (line) => cutEscaped(line, LONGEST_LINE));
+function shrinkFence(item: FitItem<MessagePart>, part: FencedPart, limit: number): void {
+  const title = truncateEscaped(part.title, 250);
+  const available = limit - FENCE_OVERHEAD - title.length - 1;
+  const kept = keepLeadingLines(part.lines, available, (line) => truncateEscaped(line, MAX_LINE_LENGTH));
   const [first = ''] = part.lines;
-  // A fence may be empty; a text may not.
-  const isEmpty = kept.lines.length === 0 && part.bare;
-  const lines = isEmpty ? [cutEscaped(first, Math.max(SMALLEST / 2, room))] : kept.lines;
-  if (kept.isCut || isEmpty) work.cutText = true;
-  work.lost += part.lines.length - lines.length;
-  work.part = { ...part, title, lines };
+  // An empty code fence is valid, but Slack rejects an empty text block.
+  const isEmpty = kept.lines.length === 0 && part.isUnfenced;
+  const lines = isEmpty ? [truncateEscaped(first, Math.max(MIN_PART_LENGTH / 2, available))] : kept.lines;
+  if (kept.isTruncated || isEmpty) item.isTruncated = true;
+  item.droppedLines += part.lines.length - lines.length;
+  item.part = { ...part, title, lines };
 }
 
-function describe(works: readonly Work<Part>[], dropped: number): readonly string[] {
-  const lines = works.flatMap(({ part, lost }) =>
-    lost > 0 && part.kind === 'fenced' ? [`${lost} ${lost === 1 ? 'line' : 'lines'} of ${part.name}`] : [],
+function describeOmissions(items: readonly FitItem<MessagePart>[], dropped: number): readonly string[] {
+  const lines = items.flatMap(({ part, droppedLines }) =>
+    droppedLines > 0 && part.kind === 'fenced'
+      ? [`${droppedLines} ${droppedLines === 1 ? 'line' : 'lines'} of ${part.name}`]
+      : [],
   );
-  const texts = works.filter(({ cutText }) => cutText).length;
+  const texts = items.filter(({ isTruncated }) => isTruncated).length;
   return [
     ...lines,
     ...(texts > 0 ? [SLACK_DELIVERY.textEnds(texts)] : []),

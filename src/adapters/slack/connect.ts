@@ -1,93 +1,93 @@
 /**
- * The SDK's app and its connection: Socket Mode or signed HTTP. Owns when it counts as there, and that it is tried again for as long
- * as Lockstep runs. The SDK's own reconnecting is off: it waits 5 s after every recycled socket, and a refused token while it
- * reconnects is a rejection that nobody can catch and that would end the process.
+ * Manages the Bolt app and its connection, over Socket Mode or signed HTTP, and reconnects for as long as Lockstep
+ * runs. The SDK's automatic reconnect is disabled: it waits 5 s after every socket rotation, and a token rejected
+ * during a reconnect causes an uncatchable promise rejection that would crash the process.
  */
 import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
-import type { Started } from '../../app/inbound/chat-api.ts';
+import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import type { Failure } from '../chat-common/refusals.ts';
-import { clientOptions, type SlackApi } from './api.ts';
-import { failureOf } from './errors.ts';
-import { stringOf } from './json.ts';
+import type { DeliveryFailure } from '../chat-common/refusals.ts';
+import { buildClientOptions, type SlackApi } from './api.ts';
+import { toDeliveryFailure } from './errors.ts';
+import { getString } from './json.ts';
 import { EVENTS_PATH } from './registration.ts';
-import { createSocketLink, SocketRefused, type Link } from './socket.ts';
+import { createSocketLink, SocketRejectedError, type EventLink } from './socket.ts';
 import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
-/** How Slack reaches us. */
-export type Receive =
+/** How Slack delivers events to Lockstep. */
+export type ReceiveMode =
   | { readonly kind: 'socket'; readonly appToken: string }
-  /** `host`: the address to listen on; that of this machine alone without one. */
+  /** `host` is the address to listen on and defaults to loopback. */
   | { readonly kind: 'http'; readonly signingSecret: string; readonly port: number; readonly host?: string };
 
 export interface ConnectOptions {
   readonly botToken: string;
-  readonly receive: Receive;
+  readonly receive: ReceiveMode;
   readonly apiUrl: string | null;
   readonly api: SlackApi;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly log: Log;
   readonly logger: Logger;
-  /** How long `start` waits before it says `not-yet`, in ms. */
+  /** How long `start` waits before it returns `not-yet`, in ms. */
   readonly readinessMs: number;
 }
 
 export interface Connection {
   readonly app: App;
-  /** The bot's own user id; null until Slack said it. */
+  /** Returns the bot's user ID, or null until `auth.test` has succeeded. */
   readonly botUser: () => string | null;
-  /** Ids of the workspace and of its organisation; empty until Slack said them. */
-  readonly homes: () => readonly string[];
+  /** Returns the IDs of the workspace and its organization. Empty until `auth.test` has succeeded. */
+  readonly workspaceIds: () => readonly string[];
   readonly isUp: () => boolean;
-  /** Why it is not there, in words; null while it is, and before it was tried. */
-  readonly trouble: () => string | null;
-  /** Other programs that take commands of the same app. */
-  readonly others: () => number;
-  /** Asks Slack for the address of a socket; null in HTTP mode. */
+  /** Returns why Slack is disconnected, or null if it is connected or no attempt has been made yet. */
+  readonly failureReason: () => string | null;
+  /** Returns the number of connections that other programs have open for the same Slack app. */
+  readonly otherConnections: () => number;
+  /** Requests a Socket Mode URL from Slack. Null in HTTP mode. */
   readonly openSocket: (() => Promise<unknown>) | null;
-  start(): Promise<Started>;
-  /** What is there is given up, and another connection made. */
-  renew(): void;
+  start(): Promise<ChatStartResult>;
+  /** Closes the current connection, which triggers a reconnect. */
+  reconnect(): void;
   stop(): Promise<void>;
 }
 
-interface Self {
+interface BotIdentity {
   readonly user: string;
   readonly bot: string | null;
   readonly as: string;
-  readonly homes: readonly string[];
+  readonly workspaceIds: readonly string[];
 }
 
-/** A connection that ends before was as good as none. */
-const STEADY_MS = 10_000;
-const CLOSE_LIMIT_MS = 2_000;
-const FIRST_PAUSE_MS = 250;
-const MOST_PAUSE_MS = 30_000;
+/** A connection shorter than this counts as a failed attempt. */
+const MIN_STABLE_MS = 10_000;
+const CLOSE_TIMEOUT_MS = 2_000;
+const INITIAL_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 30_000;
 
 export function createConnection(options: ConnectOptions): Connection {
   const { botToken, clock, timers, log, api } = options;
   const stopping = new AbortController();
-  const { receiver, link, openSocket, others, where } = receiverOf(options, () => app);
-  let self: Self | null = null;
+  const { receiver, link, openSocket, otherConnections, listenSuffix } = createReceiver(options, () => app);
+  let identity: BotIdentity | null = null;
   let isUp = false;
   let loop: Promise<void> | null = null;
-  let reason = SLACK_CONNECTION.notYet();
-  let announce: (started: Started) => void = () => undefined;
-  const first = new Promise<Started>((resolve) => {
-    announce = resolve;
+  let reason = SLACK_CONNECTION.noResponseYet();
+  let resolveStarted: (started: ChatStartResult) => void = () => undefined;
+  const firstConnect = new Promise<ChatStartResult>((resolve) => {
+    resolveStarted = resolve;
   });
   const app: App = new App({
     receiver,
     logger: options.logger,
-    clientOptions: clientOptions(options),
+    clientOptions: buildClientOptions(options),
     convoStore: false,
-    // No question to Slack between an event and its acknowledgement.
+    // Authorize from cached values, so that no API call delays the acknowledgment of an event.
     authorize: () =>
       Promise.resolve({
         botToken,
-        ...(self === null ? {} : { botUserId: self.user }),
-        ...(self?.bot === null || self === null ? {} : { botId: self.bot }),
+        ...(identity === null ? {} : { botUserId: identity.user }),
+        ...(identity?.bot === null || identity === null ? {} : { botId: identity.bot }),
       }),
   });
   app.error((error) => {
@@ -96,41 +96,41 @@ export function createConnection(options: ConnectOptions): Connection {
   });
 
   async function connectOnce(): Promise<void> {
-    self ??= selfOf(await api.call('auth.test', {}));
+    identity ??= parseBotIdentity(await api.call('auth.test', {}));
     await link.open();
     isUp = true;
-    log.info('connected to Slack', { as: self.as });
-    announce({ kind: 'ready', as: `${self.as}${where}` });
+    log.info('connected to Slack', { as: identity.as });
+    resolveStarted({ kind: 'ready', as: `${identity.as}${listenSuffix}` });
   }
 
-  /** Null when it held for a while; else why it did not. */
-  async function hold(): Promise<string | null> {
-    const since = clock.monotonicMs();
-    const refused = await endOf(link.ended(), stopping.signal);
-    if (refused !== null) return refused;
-    return clock.monotonicMs() - since < STEADY_MS ? SLACK_CONNECTION.endedAtOnce() : null;
+  /** Waits for the connection to end. Returns null if it was stable, or else the reason for the failure. */
+  async function waitForDisconnect(): Promise<string | null> {
+    const connectedAt = clock.monotonicMs();
+    const rejection = await waitForEnd(link.ended(), stopping.signal);
+    if (rejection !== null) return rejection;
+    return clock.monotonicMs() - connectedAt < MIN_STABLE_MS ? SLACK_CONNECTION.closedImmediately() : null;
   }
 
   async function keepConnected(): Promise<void> {
     let failures = 0;
-    const pause = async (why: string, asked: number): Promise<void> => {
-      reason = why;
+    const backoff = async (cause: string, requestedMs: number): Promise<void> => {
+      reason = cause;
       failures += 1;
       isUp = false;
       log.warn('Slack is not connected', { reason, attempt: failures });
-      await timers.sleep(pauseOf(failures, asked), stopping.signal);
+      await timers.sleep(computeBackoff(failures, requestedMs), stopping.signal);
     };
     while (!stopping.signal.aborted) {
       try {
         await connectOnce();
-        const why = await hold();
+        const cause = await waitForDisconnect();
         if (stopping.signal.aborted) break;
-        // Slack replaces sockets every few hours: the next one is opened while the last one still hears.
-        if (why === null) failures = 0;
-        else await pause(why, MOST_PAUSE_MS);
+        // Slack rotates sockets every few hours. Reconnect immediately, while the old socket still receives events.
+        if (cause === null) failures = 0;
+        else await backoff(cause, MAX_BACKOFF_MS);
       } catch (error) {
-        const failure = failureOf(error);
-        await pause(wordsOf(error) ?? failure.reason, askedPause(failure));
+        const failure = toDeliveryFailure(error);
+        await backoff(explainConnectError(error) ?? failure.reason, getRequestedDelay(failure));
       }
     }
     isUp = false;
@@ -138,75 +138,81 @@ export function createConnection(options: ConnectOptions): Connection {
 
   return {
     app,
-    botUser: () => self?.user ?? null,
-    homes: () => self?.homes ?? [],
+    botUser: () => identity?.user ?? null,
+    workspaceIds: () => identity?.workspaceIds ?? [],
     isUp: () => isUp,
-    trouble: () => (isUp || loop === null ? null : reason),
-    others,
+    failureReason: () => (isUp || loop === null ? null : reason),
+    otherConnections,
     openSocket,
     async start() {
       if (stopping.signal.aborted) return { kind: 'not-yet', reason: SLACK_CONNECTION.stopping() };
       loop ??= keepConnected();
-      const given = new AbortController();
-      const late = timers.sleep(options.readinessMs, AbortSignal.any([given.signal, stopping.signal]));
-      const started = await Promise.race([first, late.then((): Started => ({ kind: 'not-yet', reason }))]);
-      given.abort();
+      const cancelTimeout = new AbortController();
+      const timedOut = timers.sleep(options.readinessMs, AbortSignal.any([cancelTimeout.signal, stopping.signal]));
+      const started = await Promise.race([
+        firstConnect,
+        timedOut.then((): ChatStartResult => ({ kind: 'not-yet', reason })),
+      ]);
+      cancelTimeout.abort();
       return started;
     },
-    renew() {
+    reconnect() {
       link.close().catch((error: unknown) => log.debug('closing Slack', { reason: String(error) }));
     },
     async stop() {
       stopping.abort();
       const closing = link.close().catch((error: unknown) => log.debug('closing Slack', { reason: String(error) }));
-      // A peer that does not answer the closing is not waited for.
-      const enough = new AbortController();
-      await Promise.race([closing, timers.sleep(CLOSE_LIMIT_MS, enough.signal)]);
-      enough.abort();
+      // Do not wait indefinitely for a peer that does not acknowledge the close.
+      const cancelTimeout = new AbortController();
+      await Promise.race([closing, timers.sleep(CLOSE_TIMEOUT_MS, cancelTimeout.signal)]);
+      cancelTimeout.abort();
       await loop;
     },
   };
 }
 
-/** What neither Slack's answers nor the network say. */
-function wordsOf(error: unknown): string | null {
-  if (error instanceof SocketRefused) return error.message;
-  const code = stringOf(error, 'code');
+/** Explains a Socket Mode rejection or a failure to listen on the HTTP port. Returns null for other errors. */
+function explainConnectError(error: unknown): string | null {
+  if (error instanceof SocketRejectedError) return error.message;
+  const code = getString(error, 'code');
   if (code === 'EADDRINUSE') return SLACK_CONNECTION.portTaken();
   if (code === 'EACCES') return SLACK_CONNECTION.portForbidden();
   if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') return SLACK_CONNECTION.hostUnknown();
   return null;
 }
 
-interface Receiving {
+interface ReceiverSetup {
   readonly receiver: Receiver;
-  readonly link: Link;
-  readonly others: () => number;
+  readonly link: EventLink;
+  readonly otherConnections: () => number;
   readonly openSocket: (() => Promise<unknown>) | null;
-  /** For whoever starts it: where it listens, when it does. */
-  readonly where: string;
+  /** Suffix for the startup message with the listening address. Empty in Socket Mode. */
+  readonly listenSuffix: string;
 }
 
-function receiverOf(options: ConnectOptions, app: () => App): Receiving {
+function createReceiver(options: ConnectOptions, app: () => App): ReceiverSetup {
   return options.receive.kind === 'socket'
-    ? socketOf(options.receive.appToken, options, app)
-    : httpOf(options.receive, options);
+    ? createSocketReceiver(options.receive.appToken, options, app)
+    : createHttpReceiver(options.receive, options);
 }
 
-function socketOf(appToken: string, options: ConnectOptions, app: () => App): Receiving {
-  const link = createSocketLink({ ...options, appToken, clientOptions: clientOptions(options) }, app);
-  const appClient = new webApi.WebClient(appToken, clientOptions(options));
+function createSocketReceiver(appToken: string, options: ConnectOptions, app: () => App): ReceiverSetup {
+  const link = createSocketLink({ ...options, appToken, clientOptions: buildClientOptions(options) }, app);
+  const appClient = new webApi.WebClient(appToken, buildClientOptions(options));
   return {
-    // Each socket has a receiver of the SDK's own.
+    // This receiver only delegates: the link creates an SDK receiver for each socket.
     receiver: { init: () => undefined, start: () => link.open(), stop: () => link.close() },
     link,
-    others: () => link.others(),
+    otherConnections: () => link.otherConnections(),
     openSocket: () => appClient.apiCall('apps.connections.open', {}),
-    where: '',
+    listenSuffix: '',
   };
 }
 
-function httpOf(receive: Extract<Receive, { kind: 'http' }>, { logger }: ConnectOptions): Receiving {
+function createHttpReceiver(
+  receive: Extract<ReceiveMode, { kind: 'http' }>,
+  { logger }: ConnectOptions,
+): ReceiverSetup {
   const { signingSecret, port, host = '127.0.0.1' } = receive;
   const receiver = new HTTPReceiver({ signingSecret, logger, endpoints: EVENTS_PATH });
   let ended: Promise<null> = Promise.resolve(null);
@@ -214,8 +220,8 @@ function httpOf(receive: Extract<Receive, { kind: 'http' }>, { logger }: Connect
   return {
     receiver,
     openSocket: null,
-    others: () => 0,
-    where: SLACK_CONNECTION.listening(host, port),
+    otherConnections: () => 0,
+    listenSuffix: SLACK_CONNECTION.listening(host, port),
     link: {
       async open() {
         const server = await receiver.start({ port, host });
@@ -234,32 +240,42 @@ function httpOf(receive: Extract<Receive, { kind: 'http' }>, { logger }: Connect
   };
 }
 
-function selfOf(answer: unknown): Self {
-  const user = stringOf(answer, 'user_id') ?? '';
-  const team = stringOf(answer, 'team') ?? 'Slack';
-  const homes = [stringOf(answer, 'team_id'), stringOf(answer, 'enterprise_id')].filter((id) => id !== null);
-  return { user, bot: stringOf(answer, 'bot_id'), as: `@${stringOf(answer, 'user') ?? user} in ${team}`, homes };
+function parseBotIdentity(response: unknown): BotIdentity {
+  const user = getString(response, 'user_id') ?? '';
+  const team = getString(response, 'team') ?? 'Slack';
+  const workspaceIds = [getString(response, 'team_id'), getString(response, 'enterprise_id')].filter(
+    (id) => id !== null,
+  );
+  return {
+    user,
+    bot: getString(response, 'bot_id'),
+    as: `@${getString(response, 'user') ?? user} in ${team}`,
+    workspaceIds,
+  };
 }
 
-/** Somebody has to put a new token in, or to turn something on: that takes a while. */
-const BLOCKED_PAUSE_MS = 60_000;
+/** Retry delay for errors that an administrator must fix, for example by replacing a token or enabling a setting. */
+const BLOCKED_RETRY_DELAY_MS = 60_000;
 
-function askedPause(failure: Failure): number {
-  return failure.kind === 'retry' ? failure.afterMs : BLOCKED_PAUSE_MS;
+function getRequestedDelay(failure: DeliveryFailure): number {
+  return failure.kind === 'retry' ? failure.afterMs : BLOCKED_RETRY_DELAY_MS;
 }
 
-/** 0.25 s, 0.5 s, … 30 s; longer only when Slack asks for it. */
-function pauseOf(failures: number, asked: number): number {
-  const pause = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(failures - 1, 10), MOST_PAUSE_MS);
-  return asked > MOST_PAUSE_MS || pause > asked ? Math.max(pause, asked) : pause;
+/** Computes an exponential backoff from 0.25 s to 30 s. `requestedMs` is used instead if it is longer than 30 s. */
+function computeBackoff(failures: number, requestedMs: number): number {
+  const backoff = Math.min(INITIAL_BACKOFF_MS * 2 ** Math.min(failures - 1, 10), MAX_BACKOFF_MS);
+  return requestedMs > MAX_BACKOFF_MS || backoff > requestedMs ? Math.max(backoff, requestedMs) : backoff;
 }
 
-/** Of the connection or of Lockstep. Leaves no listener behind: Slack recycles sockets for as long as Lockstep runs. */
-function endOf(connection: Promise<string | null>, stopping: AbortSignal): Promise<string | null> {
+/**
+ * Resolves when the connection ends or Lockstep stops. Removes its abort listener, which would otherwise leak on every
+ * socket rotation.
+ */
+function waitForEnd(connection: Promise<string | null>, stopping: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {
-    const end = (why: string | null): void => {
+    const end = (cause: string | null): void => {
       stopping.removeEventListener('abort', stop);
-      resolve(why);
+      resolve(cause);
     };
     const stop = (): void => end(null);
     stopping.addEventListener('abort', stop, { once: true });

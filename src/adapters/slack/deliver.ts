@@ -1,131 +1,145 @@
 /**
- * Posting and editing: a lost thread becomes the channel, a channel that takes nothing is answered another way. Resolves, never
- * rejects. A nonce that was delivered is known for as long as this process lives; one whose answer was lost is `posting.ts`'s.
+ * Posts and edits Slack messages. Falls back to the channel if a thread is unusable, and to `fallback.ts` if the bot
+ * cannot post in the channel. Delivered nonces are remembered in memory; `post-once.ts` handles posts whose response
+ * was lost. Failures are returned as values; the methods never reject.
  */
 import { randomUUID } from 'node:crypto';
-import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded.ts';
 import type { SlackApi } from './api.ts';
-import { codeOf, failureOf, isRefused, wayRound } from './errors.ts';
+import { getErrorCode, toDeliveryFailure, isRejected, getFallbackKind } from './errors.ts';
 import { sendFiles } from './files.ts';
-import { callOf, sendFitting } from './fitting.ts';
-import { recordOf, stringOf } from './json.ts';
+import { buildMentionBlocks, sendWithSizeFallback } from './fitting.ts';
+import { getRecord, getString } from './json.ts';
 import { postOnce } from './posting.ts';
 import type { Replies } from './replies.ts';
-import type { Threads } from './threads.ts';
-import { withMentions } from './typable.ts';
-import { createWaysRound, inThread, isOnce, splitId, threadOf } from './fallback.ts';
+import type { ActiveThreads } from './threads.ts';
+import { withMentionCommands } from './typable.ts';
+import { createFallbacks, buildThreadParams, isUneditable, parseExternalId, getThreadTs } from './fallback.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-export interface DeliverOptions {
+export interface MessageSenderDeps {
   readonly api: SlackApi;
   readonly replies: Replies;
-  readonly threads: Threads;
+  readonly threads: ActiveThreads;
   readonly log: Log;
 }
 
-export interface Deliver {
-  readonly post: (address: Address, rendered: Rendered, nonce: string) => Promise<Delivery>;
-  readonly edit: (address: Address, externalId: string, rendered: Rendered) => Promise<Delivery>;
+export interface MessageSender {
+  readonly post: (address: Address, rendered: RenderedMessage, nonce: string) => Promise<DeliveryResult>;
+  readonly edit: (address: Address, externalId: string, rendered: RenderedMessage) => Promise<DeliveryResult>;
   readonly linkTo: (address: Address, externalId: string) => Promise<string | null>;
 }
 
-const MOST_NONCES = 2_000;
+const MAX_TRACKED_NONCES = 2_000;
 
-function readIn({ thread }: Address, rendered: Rendered): Rendered {
-  return thread === null ? rendered : { ...rendered, message: withMentions(rendered.message) };
+function adaptForThread({ thread }: Address, rendered: RenderedMessage): RenderedMessage {
+  return thread === null ? rendered : { ...rendered, message: withMentionCommands(rendered.message) };
 }
 
-export function createDeliver({ api, replies, threads, log }: DeliverOptions): Deliver {
-  const posted = createBounded<string>(MOST_NONCES);
-  const round = createWaysRound({ api, replies, threads, log });
+export function createMessageSender({ api, replies, threads, log }: MessageSenderDeps): MessageSender {
+  const postedByNonce = createBoundedMap<string>(MAX_TRACKED_NONCES);
+  const fallbacks = createFallbacks({ api, replies, threads, log });
 
-  async function post(address: Address, rendered: Rendered, nonce: string): Promise<Delivery> {
-    const known = posted.get(nonce);
-    if (known !== undefined) return edit(address, known, rendered);
-    const delivery = await attempt(() =>
-      address.user === null ? postOpenly(address, rendered, nonce) : round.whisper(address, address.user, rendered),
+  async function post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
+    const existingId = postedByNonce.get(nonce);
+    if (existingId !== undefined) return edit(address, existingId, rendered);
+    const delivery = await tryDeliver(() =>
+      address.user === null
+        ? postPublicly(address, rendered, nonce)
+        : fallbacks.sendPrivately(address, address.user, rendered),
     );
-    if (delivery.kind === 'delivered') posted.set(nonce, delivery.externalId);
+    if (delivery.kind === 'delivered') postedByNonce.set(nonce, delivery.externalId);
     return delivery;
   }
 
-  function edit(address: Address, externalId: string, rendered: Rendered): Promise<Delivery> {
-    return attempt(async () => {
-      if (isOnce(externalId)) {
-        // The bot may have been invited since: from then on there is a message to edit.
+  function edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult> {
+    return tryDeliver(async () => {
+      if (isUneditable(externalId)) {
+        // The original message cannot be edited, so post a new one. If the bot has been invited since, the new message
+        // is editable.
         return address.user === null
-          ? postOpenly(address, rendered, randomUUID())
-          : round.whisper(address, address.user, rendered);
+          ? postPublicly(address, rendered, randomUUID())
+          : fallbacks.sendPrivately(address, address.user, rendered);
       }
-      const { channel, ts } = splitId(externalId, address.channel);
-      await sendFitting(log, rendered, ({ text, blocks }) => api.call('chat.update', { channel, ts, text, blocks }));
+      const { channel, ts } = parseExternalId(externalId, address.channel);
+      await sendWithSizeFallback(log, rendered, ({ text, blocks }) =>
+        api.call('chat.update', { channel, ts, text, blocks }),
+      );
       return { kind: 'delivered', externalId };
     });
   }
 
-  async function postOpenly(address: Address, rendered: Rendered, nonce: string): Promise<Delivery> {
-    const isOnItsWay = rendered.interim === true;
-    if (isOnItsWay && isOnce(address.thread)) {
-      return { kind: 'blocked', reason: SLACK_DELIVERY.noRootYet() };
+  async function postPublicly(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
+    const isInterim = rendered.interim === true;
+    if (isInterim && isUneditable(address.thread)) {
+      return { kind: 'blocked', reason: SLACK_DELIVERY.parentNotPosted() };
     }
-    const thread = threadOf(address);
+    const thread = getThreadTs(address);
     try {
-      return await postAt(address, thread, rendered, nonce);
+      return await postMessage(address, thread, rendered, nonce);
     } catch (error) {
-      const way = wayRound(error);
-      if (thread !== null && way === 'channel') {
+      const fallbackKind = getFallbackKind(error);
+      if (thread !== null && fallbackKind === 'channel') {
         log.warn('a thread takes nothing; its message goes to the channel', {
           channel: address.channel,
-          code: codeOf(error),
+          code: getErrorCode(error),
         });
-        return postOpenly({ ...address, thread: null }, rendered, nonce);
+        return postPublicly({ ...address, thread: null }, rendered, nonce);
       }
-      if (!isRefused(error) || isOnItsWay) throw error;
-      const instead = await round.answer(address, rendered, error);
-      if (instead === null) throw error;
-      return instead;
+      if (!isRejected(error) || isInterim) throw error;
+      const fallbackDelivery = await fallbacks.replyViaCommand(address, rendered, error);
+      if (fallbackDelivery === null) throw error;
+      return fallbackDelivery;
     }
   }
 
-  async function postAt(address: Address, thread: string | null, rendered: Rendered, nonce: string): Promise<Delivery> {
-    const place = { channel: address.channel, ...inThread(thread) };
-    const answer = await sendFitting(log, { ...rendered, tail: callOf(rendered.calls ?? []) }, (payload) =>
-      postOnce(api, place, payload, nonce),
+  async function postMessage(
+    address: Address,
+    thread: string | null,
+    rendered: RenderedMessage,
+    nonce: string,
+  ): Promise<DeliveryResult> {
+    const destination = { channel: address.channel, ...buildThreadParams(thread) };
+    const response = await sendWithSizeFallback(
+      log,
+      { ...rendered, tail: buildMentionBlocks(rendered.calls ?? []) },
+      (payload) => postOnce(api, destination, payload, nonce),
     );
-    const ts = stringOf(answer, 'ts');
+    const ts = getString(response, 'ts');
     if (ts === null) return { kind: 'gone', reason: SLACK_DELIVERY.noId() };
-    const channel = stringOf(answer, 'channel') ?? address.channel;
-    const root = thread === null ? null : stringOf(recordOf(answer, 'message'), 'thread_ts');
-    // Slack answers `ok` and posts in the channel when the thread's first message was deleted.
+    const channel = getString(response, 'channel') ?? address.channel;
+    const root = thread === null ? null : getString(getRecord(response, 'message'), 'thread_ts');
+    // If the thread's root message was deleted, Slack returns `ok` and posts in the channel instead.
     if (root !== thread) log.warn('a thread is gone; its message stands in the channel', { channel, thread });
     await sendFiles({ api, log }, { channel, thread: root ?? ts }, rendered.files ?? []);
-    // A message to a person stands in a conversation whose id only the answer names.
+    // A direct message lands in a conversation whose ID is only known from the response, so include it in the external
+    // ID.
     return { kind: 'delivered', externalId: channel === address.channel ? ts : `${channel}/${ts}` };
   }
 
-  async function attempt(deliver: () => Promise<Delivery>): Promise<Delivery> {
+  async function tryDeliver(deliver: () => Promise<DeliveryResult>): Promise<DeliveryResult> {
     try {
       return await deliver();
     } catch (error) {
-      return failureOf(error);
+      return toDeliveryFailure(error);
     }
   }
 
   async function linkTo(address: Address, externalId: string): Promise<string | null> {
-    if (isOnce(externalId)) return null;
-    const { channel, ts } = splitId(externalId, address.channel);
+    if (isUneditable(externalId)) return null;
+    const { channel, ts } = parseExternalId(externalId, address.channel);
     try {
-      return stringOf(await api.call('chat.getPermalink', { channel, message_ts: ts }), 'permalink');
+      return getString(await api.call('chat.getPermalink', { channel, message_ts: ts }), 'permalink');
     } catch {
       return null;
     }
   }
 
   return {
-    post: (address, rendered, nonce) => post(address, readIn(address, rendered), nonce),
-    edit: (address, externalId, rendered) => edit(address, externalId, readIn(address, rendered)),
+    post: (address, rendered, nonce) => post(address, adaptForThread(address, rendered), nonce),
+    edit: (address, externalId, rendered) => edit(address, externalId, adaptForThread(address, rendered)),
     linkTo,
   };
 }

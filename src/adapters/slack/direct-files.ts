@@ -1,79 +1,84 @@
-/**
- * Files of an answer that has no thread of its own: one that a single person sees, or that goes through the command because the bot is
- * not in the channel. They go to the person as a direct message, and the answer says so; none is dropped in silence. Owns the words.
- * A person's id as `channel` opens the conversation with the app, without a further scope; the answer names the conversation
- * (https://docs.slack.dev/reference/methods/chat.postMessage, "Post to a DM").
- */
-import { message, mono, nextWords, text } from '../../chat/build.ts';
+/** Sends files by direct message when a reply has no thread. */
+import { message, mono, nextStepBlock, text } from '../../chat/build.ts';
 import type { Message } from '../../chat/message.ts';
-import type { FilePart, Rendered } from '../../ports/chat.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
-import { failureOf } from './errors.ts';
-import { cutEscaped, monoText } from './escape.ts';
+import { toDeliveryFailure } from './errors.ts';
+import { truncateEscaped, formatInlineCode } from './escape.ts';
 import { sendFiles } from './files.ts';
-import { stringOf } from './json.ts';
-import { otherWayToFiles, SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
+import { getString } from './json.ts';
+import { formatFileFallbackHint, SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-/** Why there is no thread for them. */
-export type NoThread = 'private' | 'not-a-member';
+/** Why a reply has no thread for its files: the reply is ephemeral, or the bot is not a member of the channel. */
+export type NoThreadReason = 'private' | 'not-a-member';
 
-const USER = /^[UW][A-Z0-9]{1,20}$/;
-/** Room that is kept for it in a message. */
-const MOST_NOTE = 600;
+const USER_ID = /^[UW][A-Z0-9]{1,20}$/;
+/** Characters reserved in a message for the note about its files. */
+const MAX_NOTE_LENGTH = 600;
 
-/** The small print of the answer, as `mrkdwn`; nothing without files. */
-export function directNote(files: readonly FilePart[], user: string, why: NoThread): readonly string[] {
+/** Formats the `mrkdwn` note that says the files were sent by direct message. Returns nothing if there are no files. */
+export function formatDirectFilesNote(
+  files: readonly FileAttachment[],
+  user: string,
+  why: NoThreadReason,
+): readonly string[] {
   if (files.length === 0) return [];
-  const person = USER.test(user) ? `<@${user}>` : null;
-  const words =
+  const mention = USER_ID.test(user) ? `<@${user}>` : null;
+  const note =
     why === 'private'
-      ? SLACK_DELIVERY.sentPrivately(fileNames(files), files.length)
-      : SLACK_DELIVERY.sentWhileAbsent(fileNames(files), files.length, person);
-  return [cutEscaped(words, MOST_NOTE)];
+      ? SLACK_DELIVERY.sentPrivately(formatFileNames(files), files.length)
+      : SLACK_DELIVERY.sentWhileAbsent(formatFileNames(files), files.length, mention);
+  return [truncateEscaped(note, MAX_NOTE_LENGTH)];
 }
 
-/** A picture that is not in the thread is not said to be. */
-export function withoutPictures(given: Message): Message {
-  return { ...given, blocks: given.blocks.filter(({ kind }) => kind !== 'image') };
+/** Removes image blocks, which would otherwise claim that the image is in the thread. */
+export function withoutImages(input: Message): Message {
+  return { ...input, blocks: input.blocks.filter(({ kind }) => kind !== 'image') };
 }
 
-/** Null when they are there, or when the direct message says which could not be sent; else what the person should be told. */
-export async function sendDirectly(
+/**
+ * Sends files to a user by direct message. Returns a warning to show the user if the direct message cannot be posted,
+ * and otherwise null; upload failures are reported in the direct message itself.
+ *
+ * Passing a user ID as `channel` opens the conversation without an additional scope
+ * (https://docs.slack.dev/reference/methods/chat.postMessage, "Post to a DM").
+ */
+export async function sendFilesDirectly(
   { api, log }: { readonly api: SlackApi; readonly log: Log },
   user: string,
-  given: { readonly files: readonly FilePart[]; readonly why: NoThread },
-): Promise<Rendered | null> {
-  const { files } = given;
+  input: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
+): Promise<RenderedMessage | null> {
+  const { files } = input;
   if (files.length === 0) return null;
-  const words = cutEscaped(SLACK_DELIVERY.askedFor(fileNames(files)), MOST_NOTE);
+  const note = truncateEscaped(SLACK_DELIVERY.requestedFiles(formatFileNames(files)), MAX_NOTE_LENGTH);
   try {
-    const answer = await api.call('chat.postMessage', {
+    const response = await api.call('chat.postMessage', {
       channel: user,
-      text: words,
+      text: note,
       unfurl_links: false,
       unfurl_media: false,
     });
-    const place = { channel: stringOf(answer, 'channel') ?? user, thread: stringOf(answer, 'ts') ?? '' };
-    await sendFiles({ api, log }, place, files);
+    const destination = { channel: getString(response, 'channel') ?? user, thread: getString(response, 'ts') ?? '' };
+    await sendFiles({ api, log }, destination, files);
     return null;
   } catch (error) {
-    const { reason } = failureOf(error);
+    const { reason } = toDeliveryFailure(error);
     log.warn('files could not be given in a direct message', { files: files.length, reason });
-    return notGiven(given, reason);
+    return buildSendFailureNotice(input, reason);
   }
 }
 
-function notGiven(
-  { files, why }: { readonly files: readonly FilePart[]; readonly why: NoThread },
+function buildSendFailureNotice(
+  { files, why }: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
   reason: string,
-): Rendered {
+): RenderedMessage {
   const names = files.map(({ name }) => name).join(', ');
-  const next = otherWayToFiles(why === 'not-a-member');
-  const blocks = [text(SLACK_DELIVERY.couldNotSend(), mono(names), ` directly: ${reason}`), nextWords(next)];
+  const next = formatFileFallbackHint(why === 'not-a-member');
+  const blocks = [text(SLACK_DELIVERY.couldNotSend(), mono(names), ` directly: ${reason}`), nextStepBlock(next)];
   return { message: message(SLACK_DELIVERY.notSentDirectly(names), 'warning', blocks), data: null };
 }
 
-function fileNames(files: readonly FilePart[]): string {
-  return files.map(({ name }) => monoText(name)).join(', ');
+function formatFileNames(files: readonly FileAttachment[]): string {
+  return files.map(({ name }) => formatInlineCode(name)).join(', ');
 }

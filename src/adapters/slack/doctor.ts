@@ -1,21 +1,22 @@
 /**
- * `doctor` for Slack: token, scopes, socket, channels; each failure with what to click. Never rejects.
+ * `doctor` checks for Slack: the token, scopes, connection, clock, channels and user groups. Each failed check explains
+ * how to fix the problem. Never rejects.
  */
 import type { DoctorCheck } from '../../app/context/deps.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { SlackApi } from './api.ts';
 import type { Connection } from './connect.ts';
-import { codeOf, failureOf } from './errors.ts';
-import { recordOf, type Json } from './json.ts';
-import { readGroup } from './people.ts';
+import { getErrorCode, toDeliveryFailure } from './errors.ts';
+import { getRecord, type Json } from './json.ts';
+import { fetchGroupMembers } from './people.ts';
 import { SCOPES } from './registration.ts';
-import { slackClockWords, addScopeWords, SLACK_DOCTOR } from '../../messages/slack/doctor.ts';
+import { formatSlackClockSkewHint, formatAddScopeHint, SLACK_DOCTOR } from '../../messages/slack/doctor.ts';
 
 export interface CheckOptions {
   readonly api: Pick<SlackApi, 'call' | 'clockOffsetMs'>;
   readonly clusters: readonly ClusterConfig[];
-  readonly connection: Pick<Connection, 'openSocket' | 'isUp' | 'trouble' | 'others'>;
-  /** User groups that are named in roles. */
+  readonly connection: Pick<Connection, 'openSocket' | 'isUp' | 'failureReason' | 'otherConnections'>;
+  /** IDs of the user groups that the configured roles refer to. */
   readonly groups: readonly string[];
 }
 
@@ -26,62 +27,68 @@ export async function checkSlack(options: CheckOptions): Promise<readonly Doctor
   const [token, inbound] = await Promise.all([checkToken(options), checkInbound(options)]);
   if (token.scopes === null) return [...token.checks, inbound];
   const [channels, members] = await Promise.all([
-    Promise.all(channelsOf(clusters).map((channel) => checkChannel(api, channel))),
+    Promise.all(listChannels(clusters).map((channel) => checkChannel(api, channel))),
     Promise.all(groups.map((group) => checkGroup(api, group))),
   ]);
   const scopes = checkScopes(token.scopes, groups.length > 0);
   return [...token.checks, inbound, ...checkClock(options), ...scopes, ...channels, ...members];
 }
 
-/** Slack's requests carry its time, and the SDK refuses those that look older than 5 min (`verifySlackRequest`). */
+/**
+ * Clock offset at which the check fails in HTTP mode. The SDK rejects requests whose timestamp appears older than 5 min
+ * (`verifySlackRequest`).
+ */
 const CLOCK_FAIL_MS = 4 * 60_000;
 const CLOCK_WARN_MS = 30_000;
 
 function checkClock({ api, connection }: CheckOptions): readonly DoctorCheck[] {
-  const ahead = api.clockOffsetMs();
-  if (ahead === null) return [];
-  const isHeard = connection.openSocket !== null || ahead < CLOCK_FAIL_MS;
-  if (isHeard && Math.abs(ahead) < CLOCK_WARN_MS)
+  const offsetMs = api.clockOffsetMs();
+  if (offsetMs === null) return [];
+  const acceptsRequests = connection.openSocket !== null || offsetMs < CLOCK_FAIL_MS;
+  if (acceptsRequests && Math.abs(offsetMs) < CLOCK_WARN_MS)
     return [{ id: 'slack-clock', target: TARGET, state: 'ok', next: null }];
-  const next = slackClockWords(ahead, isHeard);
-  return [{ id: 'slack-clock', target: TARGET, state: isHeard ? 'warn' : 'fail', next }];
+  const next = formatSlackClockSkewHint(offsetMs, acceptsRequests);
+  return [{ id: 'slack-clock', target: TARGET, state: acceptsRequests ? 'warn' : 'fail', next }];
 }
 
-/** A right that is given to a group which is empty, or can't be read, is given to nobody. */
+/** Checks that a user group is readable and not empty. Otherwise, a role granted to the group applies to no one. */
 async function checkGroup(api: Pick<SlackApi, 'call'>, group: string): Promise<DoctorCheck> {
   const id = 'slack-group';
   try {
-    const { size } = await readGroup(api, group);
+    const { size } = await fetchGroupMembers(api, group);
     if (size > 0)
       return { id, target: `${group}, ${size} ${size === 1 ? 'member' : 'members'}`, state: 'ok', next: null };
     const next = SLACK_DOCTOR.emptyGroup();
     return { id, target: group, state: 'fail', next };
   } catch (error) {
-    const failure = failureOf(error);
-    const next = SLACK_DOCTOR.unreadGroup(failure.reason);
+    const failure = toDeliveryFailure(error);
+    const next = SLACK_DOCTOR.groupUnreadable(failure.reason);
     return { id, target: group, state: failure.kind === 'retry' ? 'warn' : 'fail', next };
   }
 }
 
 interface TokenCheck {
   readonly checks: readonly DoctorCheck[];
-  /** Null when the token did not work. */
+  /** Scopes granted to the token, or null if authentication failed. */
   readonly scopes: readonly string[] | null;
 }
 
-/** The scopes of a token stand in the header `x-oauth-scopes` of every answer; the client hands them over with the metadata. */
+/**
+ * Checks the bot token and reads its scopes. Slack sends them in the `x-oauth-scopes` header, which the SDK exposes as
+ * response metadata.
+ */
 async function checkToken({ api }: CheckOptions): Promise<TokenCheck> {
   try {
-    const answer = await api.call('auth.test', {});
-    return { checks: [{ id: 'slack-token', target: TARGET, state: 'ok', next: null }], scopes: scopesOf(answer) };
+    const response = await api.call('auth.test', {});
+    return { checks: [{ id: 'slack-token', target: TARGET, state: 'ok', next: null }], scopes: readScopes(response) };
   } catch (error) {
-    const next = failureOf(error).reason;
+    const next = toDeliveryFailure(error).reason;
     return { checks: [{ id: 'slack-token', target: TARGET, state: 'fail', next }], scopes: null };
   }
 }
 
-function scopesOf(answer: Json): readonly string[] {
-  const { scopes } = recordOf(answer, 'response_metadata');
+function readScopes(response: Json): readonly string[] {
+  const { scopes } = getRecord(response, 'response_metadata');
   return Array.isArray(scopes) ? scopes.filter((scope) => typeof scope === 'string') : [];
 }
 
@@ -91,17 +98,22 @@ function checkScopes(granted: readonly string[], hasGroups: boolean): readonly D
     return [{ id: 'slack-scopes', target: TARGET, state: 'warn', next }];
   }
   const isMissing = (name: string): boolean => !granted.includes(name) && (name !== 'usergroups:read' || hasGroups);
-  const wanted = SCOPES.filter(({ name, isExtra }) => isExtra !== true || granted.includes(name));
-  const last = wanted.findLast(({ name }) => isMissing(name))?.name;
-  return wanted.map(({ name, without }): DoctorCheck => {
+  const expected = SCOPES.filter(({ name, isOptional }) => isOptional !== true || granted.includes(name));
+  const lastMissing = expected.findLast(({ name }) => isMissing(name))?.name;
+  return expected.map(({ name, without }): DoctorCheck => {
     const id = `slack-scope-${name}`;
     if (!isMissing(name)) return { id, target: TARGET, state: 'ok', next: null };
-    const next = addScopeWords(name, without, name === last);
-    return { id, target: TARGET, state: without === null || (isGroups(name) && hasGroups) ? 'fail' : 'warn', next };
+    const next = formatAddScopeHint(name, without, name === lastMissing);
+    return {
+      id,
+      target: TARGET,
+      state: without === null || (isUserGroupsScope(name) && hasGroups) ? 'fail' : 'warn',
+      next,
+    };
   });
 }
 
-function isGroups(name: string): boolean {
+function isUserGroupsScope(name: string): boolean {
   return name === 'usergroups:read';
 }
 
@@ -112,55 +124,58 @@ async function checkInbound({ connection }: CheckOptions): Promise<DoctorCheck> 
     const next = SLACK_DOCTOR.notListening();
     return { id: 'slack-http', target: TARGET, state: 'warn', next };
   }
-  const trouble = connection.trouble();
-  if (trouble !== null) return { id: 'slack-socket', target: TARGET, state: 'fail', next: trouble };
+  const failureReason = connection.failureReason();
+  if (failureReason !== null) return { id: 'slack-socket', target: TARGET, state: 'fail', next: failureReason };
   try {
     await openSocket();
-    if (connection.others() === 0) return { id: 'slack-socket', target: TARGET, state: 'ok', next: null };
+    if (connection.otherConnections() === 0) return { id: 'slack-socket', target: TARGET, state: 'ok', next: null };
     const next = SLACK_DOCTOR.sharedApp();
     return { id: 'slack-socket', target: TARGET, state: 'warn', next };
   } catch (error) {
-    const next = isAppToken(codeOf(error)) ? SLACK_DOCTOR.badAppToken() : failureOf(error).reason;
+    const next = isAppTokenError(getErrorCode(error)) ? SLACK_DOCTOR.badAppToken() : toDeliveryFailure(error).reason;
     return { id: 'slack-socket', target: TARGET, state: 'fail', next };
   }
 }
 
-/** What Slack says of an app-level token that will not do. */
-function isAppToken(code: string | null): boolean {
+/** Whether the error code means that the app-level token is invalid. */
+function isAppTokenError(code: string | null): boolean {
   return ['invalid_auth', 'not_allowed_token_type', 'missing_scope', 'not_authed', 'forbidden_team'].includes(
     code ?? '',
   );
 }
 
-interface Channel {
+interface ClusterChannel {
   readonly id: string;
   readonly cluster: string;
 }
 
-function channelsOf(clusters: readonly ClusterConfig[]): readonly Channel[] {
+function listChannels(clusters: readonly ClusterConfig[]): readonly ClusterChannel[] {
   return clusters.flatMap(({ name, channels }) =>
     channels.slack === null ? [] : [{ id: channels.slack, cluster: name }],
   );
 }
 
-/** Takes `channels:read` or, for a private channel, `groups:read`; without it the check says how to look by hand. */
-async function checkChannel(api: Pick<SlackApi, 'call'>, { id, cluster }: Channel): Promise<DoctorCheck> {
-  const check = (state: DoctorCheck['state'], next: string | null): DoctorCheck => ({
+/**
+ * Checks that the bot is a member of the channel. Requires `channels:read`, or `groups:read` for a private channel;
+ * without the scope, the check explains how to verify this manually.
+ */
+async function checkChannel(api: Pick<SlackApi, 'call'>, { id, cluster }: ClusterChannel): Promise<DoctorCheck> {
+  const buildCheck = (state: DoctorCheck['state'], next: string | null): DoctorCheck => ({
     id: 'slack-channel',
     target: `${cluster}/${id}`,
     state,
     next,
   });
   try {
-    const channel = recordOf(await api.call('conversations.info', { channel: id }), 'channel');
-    if (channel['is_archived'] === true) return check('fail', SLACK_DOCTOR.archived());
-    if (channel['is_member'] === true) return check('ok', null);
-    return check('fail', SLACK_DOCTOR.notInChannel());
+    const channel = getRecord(await api.call('conversations.info', { channel: id }), 'channel');
+    if (channel['is_archived'] === true) return buildCheck('fail', SLACK_DOCTOR.archived());
+    if (channel['is_member'] === true) return buildCheck('ok', null);
+    return buildCheck('fail', SLACK_DOCTOR.notInChannel());
   } catch (error) {
-    if (codeOf(error) === 'missing_scope') {
-      const next = SLACK_DOCTOR.channelUnread();
-      return check('warn', next);
+    if (getErrorCode(error) === 'missing_scope') {
+      const next = SLACK_DOCTOR.channelNotChecked();
+      return buildCheck('warn', next);
     }
-    return check('fail', failureOf(error).reason);
+    return buildCheck('fail', toDeliveryFailure(error).reason);
   }
 }

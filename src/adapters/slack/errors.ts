@@ -1,71 +1,77 @@
 /**
- * What Slack or the network answered → what becomes of the message, with a reason that a person can act on. Pure. What Slack's own
- * words mean stands in `refusals.ts`; a word that is not known there is shown as it is, and tried again.
+ * Classifies Slack and network errors as delivery failures with an actionable reason. Known error codes are listed in
+ * `error-codes.ts`; an unknown code is shown as is and retried.
  */
 import { webApi } from '@slack/bolt';
-import { visibleLine } from '../../chat/visible.ts';
-import { cut } from '../chat-common/cut.ts';
-import { passing, type Failure } from '../chat-common/refusals.ts';
-import { stringOf } from './json.ts';
-import { REFUSALS, type WayRound } from './refusals.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
+import { truncate } from '../chat-common/cut.ts';
+import { transientFailure, type DeliveryFailure } from '../chat-common/refusals.ts';
+import { getString } from './json.ts';
+import { ERROR_RULES, type FallbackKind } from './refusals.ts';
 import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
-/** Slack's own word for what is wrong; null when the answer had none. */
-export function codeOf(error: unknown): string | null {
+/** Returns Slack's error code, or null if the response had none. */
+export function getErrorCode(error: unknown): string | null {
   return error instanceof webApi.WebAPIPlatformError ? error.data.error : null;
 }
 
-/** Another way to tell the same people; null when there is none. */
-export function wayRound(error: unknown): WayRound | null {
-  return REFUSALS.get(codeOf(error) ?? '')?.round ?? null;
+/** Returns the fallback that applies to the error, or null if there is none. */
+export function getFallbackKind(error: unknown): FallbackKind | null {
+  return ERROR_RULES.get(getErrorCode(error) ?? '')?.fallback ?? null;
 }
 
-/** Slack took nothing, and will not by itself: also with a word that nobody has heard of. */
-export function isRefused(error: unknown): boolean {
-  const code = codeOf(error);
-  return code !== null && /^\w+$/.test(code) && REFUSALS.get(code)?.kind !== 'retry';
+/**
+ * Whether Slack rejected the request with an error that is not known to be transient. Unknown error codes count as
+ * rejections.
+ */
+export function isRejected(error: unknown): boolean {
+  const code = getErrorCode(error);
+  return code !== null && /^\w+$/.test(code) && ERROR_RULES.get(code)?.kind !== 'retry';
 }
 
-export function failureOf(error: unknown): Failure {
+export function toDeliveryFailure(error: unknown): DeliveryFailure {
   if (error instanceof webApi.WebAPIRateLimitedError) {
     const seconds = Math.max(1, error.retryAfter);
-    return passing(SLACK_CONNECTION.rateLimit(seconds), seconds * 1000);
+    return transientFailure(SLACK_CONNECTION.rateLimit(seconds), seconds * 1000);
   }
-  if (error instanceof webApi.WebAPIPlatformError) return platformFailure(error.data.error, error.data);
-  if (error instanceof webApi.WebAPIHTTPError) return passing(statusReason(error.statusCode));
-  return passing(SLACK_CONNECTION.unreachable(describeCause(error)));
+  if (error instanceof webApi.WebAPIPlatformError) return classifyPlatformError(error.data.error, error.data);
+  if (error instanceof webApi.WebAPIHTTPError) return transientFailure(formatHttpError(error.statusCode));
+  return transientFailure(SLACK_CONNECTION.unreachable(formatCause(error)));
 }
 
-/** Slack itself answers what it refuses with status 200. */
-function statusReason(status: number): string {
+/**
+ * Explains an HTTP error status. Slack reports API errors with status 200, so a status other than 429 or 5xx points to
+ * a proxy.
+ */
+function formatHttpError(status: number): string {
   if (status >= 500 || status === 429) return SLACK_CONNECTION.status(status);
   return SLACK_CONNECTION.proxyStatus(status);
 }
 
-function platformFailure(code: string, data: unknown): Failure {
-  // The client hands a body over as the code when it is no JSON: a login page of a network, for one.
+function classifyPlatformError(code: string, data: unknown): DeliveryFailure {
+  // If the response is not JSON, such as a captive portal page, the SDK passes its body as the error code.
   if (!/^\w{1,100}$/.test(code)) {
-    const shown = cut(visibleLine(code), 100);
-    return passing(SLACK_CONNECTION.notSlack(shown));
+    const excerpt = truncate(toVisibleLine(code), 100);
+    return transientFailure(SLACK_CONNECTION.notSlack(excerpt));
   }
-  const known = REFUSALS.get(code);
-  if (known === undefined) return passing(SLACK_CONNECTION.unknownRefusal(code));
-  const reason = code === 'missing_scope' ? missingScope(data, known.says(code)) : known.says(code);
-  return known.kind === 'retry' ? passing(reason) : { kind: known.kind, reason };
+  const rule = ERROR_RULES.get(code);
+  if (rule === undefined) return transientFailure(SLACK_CONNECTION.unknownError(code));
+  const reason = code === 'missing_scope' ? formatMissingScope(data, rule.formatReason(code)) : rule.formatReason(code);
+  return rule.kind === 'retry' ? transientFailure(reason) : { kind: rule.kind, reason };
 }
 
-function missingScope(data: unknown, otherwise: string): string {
-  const needed = stringOf(data, 'needed');
-  if (needed === null) return otherwise;
-  return SLACK_CONNECTION.missingScope(cut(visibleLine(needed), 100));
+function formatMissingScope(data: unknown, fallback: string): string {
+  const needed = getString(data, 'needed');
+  if (needed === null) return fallback;
+  return SLACK_CONNECTION.missingScope(truncate(toVisibleLine(needed), 100));
 }
 
-/** The innermost cause says most: `fetch failed` ← `ECONNREFUSED`. */
-function describeCause(error: unknown): string {
-  let words = 'no answer';
-  for (let one: unknown = error, depth = 0; one instanceof Error && depth < 6; depth += 1) {
-    words = stringOf(one, 'code') ?? one.message;
-    one = one instanceof webApi.WebAPIRequestError ? one.original : one.cause;
+/** Formats the innermost cause, which is the most specific: `ECONNREFUSED` rather than `fetch failed`. */
+function formatCause(error: unknown): string {
+  let description = 'no answer';
+  for (let current: unknown = error, depth = 0; current instanceof Error && depth < 6; depth += 1) {
+    description = getString(current, 'code') ?? current.message;
+    current = current instanceof webApi.WebAPIRequestError ? current.original : current.cause;
   }
-  return cut(visibleLine(words), 120);
+  return truncate(toVisibleLine(description), 120);
 }

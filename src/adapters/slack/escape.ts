@@ -1,85 +1,88 @@
 /**
- * The one escaper of Slack: whatever somebody else wrote comes out as text that mentions nobody, links nowhere, formats nothing and
- * closes no fence. Pure. Control sequences go through `&`, `<` and `>` alone
- * (https://docs.slack.dev/messaging/formatting-message-text#escaping); `mrkdwn` has no escape for its own marks, so that those are
- * shown by characters that look the same. Inside code nothing but the backtick has to give way.
+ * Escapes untrusted text for Slack so that it cannot mention, link, format or close a code fence. Control sequences are
+ * disabled by escaping `&`, `<` and `>` (https://docs.slack.dev/messaging/formatting-message-text#escaping). `mrkdwn`
+ * has no escape syntax for its formatting characters, so they are replaced with look-alikes. Inside code, only
+ * backticks are replaced.
  */
-import { visibleLine, visibleLines } from '../../chat/visible.ts';
-import { cut } from '../chat-common/cut.ts';
+import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
+import { truncate } from '../chat-common/cut.ts';
 
-/** Mark → the character that is shown in its place. */
-export const LOOK_ALIKE = { '*': '∗', '~': '∼', '`': 'ˋ', _: 'ˍ', ':': '∶', '>': '›' } as const;
+/** Maps each formatting character to the look-alike that replaces it. */
+export const LOOKALIKES = { '*': '∗', '~': '∼', '`': 'ˋ', _: 'ˍ', ':': '∶', '>': '›' } as const;
 
 const EDGE_UNDERSCORE = /(?<![\p{L}\p{N}_])_+|_+(?![\p{L}\p{N}_])/gu;
 const EMOJI = /:(?=[\p{L}\p{N}_+'-]{0,100}:)(?![\p{N}-]*:)/gu;
 
-/** Text for a `plain_text` object: nothing in it is parsed. */
-export function plainText(text: string, most: number): string {
-  return cut(visibleLine(text), most);
+/** Prepares text for a `plain_text` object, which Slack does not parse. */
+export function toPlainText(text: string, maxLength: number): string {
+  return truncate(toVisibleLine(text), maxLength);
 }
 
-/** Text for `mrkdwn`, on one line. */
+/** Escapes text for a single line of `mrkdwn`. */
 export function escapeText(text: string): string {
   return escapeControl(
-    visibleLine(text)
-      .replaceAll('*', LOOK_ALIKE['*'])
-      .replaceAll('~', LOOK_ALIKE['~'])
-      .replaceAll('`', LOOK_ALIKE['`'])
-      .replace(EDGE_UNDERSCORE, (run) => LOOK_ALIKE._.repeat(run.length))
-      .replace(EMOJI, LOOK_ALIKE[':']),
+    toVisibleLine(text)
+      .replaceAll('*', LOOKALIKES['*'])
+      .replaceAll('~', LOOKALIKES['~'])
+      .replaceAll('`', LOOKALIKES['`'])
+      .replace(EDGE_UNDERSCORE, (run) => LOOKALIKES._.repeat(run.length))
+      .replace(EMOJI, LOOKALIKES[':']),
   );
 }
 
-/** A line of `mrkdwn` that would begin a quotation does not. */
-export function guardLine(line: string): string {
+/** Replaces leading `>` characters so that an escaped line does not start a block quote. */
+export function escapeLineStart(line: string): string {
   return line.replace(
     /^(\s*)((?:&gt;)+)/,
-    (_, blanks: string, signs: string) => blanks + signs.replaceAll('&gt;', LOOK_ALIKE['>']),
+    (_, indent: string, markers: string) => indent + markers.replaceAll('&gt;', LOOKALIKES['>']),
   );
 }
 
-/** `word` in a code span; what is blank stays plain, since an empty span would show its backticks. */
-export function monoText(text: string): string {
-  const inner = escapeControl(visibleLine(text).replaceAll('`', LOOK_ALIKE['`']));
+/** Formats text as inline code. Blank text is left unformatted, because an empty code span would show its backticks. */
+export function formatInlineCode(text: string): string {
+  const inner = escapeControl(toVisibleLine(text).replaceAll('`', LOOKALIKES['`']));
   return inner.trim() === '' ? inner : `\`${inner}\``;
 }
 
-/** `mrkdwn` in bold. The marks count only beside what is no blank. */
-export function boldText(text: string): string {
+/** Formats text in bold. Leading and trailing whitespace stays outside the markers, as `mrkdwn` requires. */
+export function formatBold(text: string): string {
   const inner = escapeText(text);
-  const words = inner.trim();
-  return words === '' ? inner : inner.replace(words, () => `*${words}*`);
+  const trimmed = inner.trim();
+  return trimmed === '' ? inner : inner.replace(trimmed, () => `*${trimmed}*`);
 }
 
-/** Lines for a fence, each escaped, in which no fence can end. */
-export function fenceLines(text: string): readonly string[] {
-  return visibleLines(text).map((line) =>
+/** Splits text into escaped lines for a code fence, replacing any run of backticks that could close the fence. */
+export function toFenceLines(text: string): readonly string[] {
+  return toVisibleLines(text).map((line) =>
     escapeControl(
       line.replaceAll('`', (mark, at: number, all: string) => {
         const isLone = all[at - 1] !== mark && all[at + 1] !== mark;
-        return isLone ? mark : LOOK_ALIKE['`'];
+        return isLone ? mark : LOOKALIKES['`'];
       }),
     ),
   );
 }
 
-/** Of a URL, only what can stand in `<…|…>`; null for what is no web address. */
-export function linkTarget(url: string): string | null {
+/**
+ * Escapes a URL for Slack's `<url|label>` syntax. Returns null if it is not an HTTP(S) URL that can be used there
+ * safely.
+ */
+export function toLinkTarget(url: string): string | null {
   if (!/^https?:\/\/[^\s<>|"`]+$/i.test(url) || !URL.canParse(url)) return null;
   return url.length > 2000 ? null : url.replaceAll('&', '&amp;');
 }
 
-/** Shortens `mrkdwn` made by this module: no entity, link or span is left open. */
-export function cutEscaped(text: string, most: number): string {
-  if (text.length <= most) return text;
+/** Truncates `mrkdwn` produced by this module without leaving an entity, link, code span or bold span unclosed. */
+export function truncateEscaped(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
   let kept = text
-    .slice(0, Math.max(0, most - 3))
+    .slice(0, Math.max(0, maxLength - 3))
     .toWellFormed()
     .replace(/\ufffd$/, '');
   if (kept.lastIndexOf('<') > kept.lastIndexOf('>')) kept = kept.slice(0, kept.lastIndexOf('<'));
   kept = kept.replace(/&[a-z]{0,4}$/, '');
-  const open = (mark: string): string => (kept.split(mark).length % 2 === 0 ? mark : '');
-  return `${kept}…${open('`')}${open('*')}`;
+  const closeIfOpen = (mark: string): string => (kept.split(mark).length % 2 === 0 ? mark : '');
+  return `${kept}…${closeIfOpen('`')}${closeIfOpen('*')}`;
 }
 
 function escapeControl(text: string): string {
@@ -87,8 +90,8 @@ function escapeControl(text: string): string {
 }
 
 /**
- * What a person typed, as Slack hands it over: entities, mentions and links become the characters that were meant. Words with an
- * address behind them keep it.
+ * Decodes Slack's encoding of user input: entities, labeled mentions and links become plain text. A link with a custom
+ * label becomes `label (url)`.
  */
 export function unescapeInput(text: string): string {
   return text

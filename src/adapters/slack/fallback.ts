@@ -1,163 +1,203 @@
 /**
- * To one person, and round a channel that takes nothing from the bot: an ephemeral message, the `response_url` of the person's own
- * command, at last a direct message. Owns the order, and what is said about it; rejects with Slack's errors when no way is left.
+ * Private replies, and fallbacks for channels where the bot cannot post: an ephemeral message, then the `response_url`
+ * of the user's command, then a direct message. Rejects with Slack's error if every option fails.
  */
-import type { Address, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
-import { directNote, sendDirectly, withoutPictures, type NoThread } from './direct-files.ts';
-import { codeOf, failureOf, wayRound } from './errors.ts';
+import { formatDirectFilesNote, sendFilesDirectly, withoutImages, type NoThreadReason } from './direct-files.ts';
+import { getErrorCode, toDeliveryFailure, getFallbackKind } from './errors.ts';
 import { escapeText } from './escape.ts';
 import { sendFiles } from './files.ts';
-import { contextOf, sendFitting, type Fitting } from './fitting.ts';
-import { stringOf, type Json } from './json.ts';
+import { buildContextBlock, sendWithSizeFallback, type OutgoingCard } from './fitting.ts';
+import { getString, type Json } from './json.ts';
 import type { Replies } from './replies.ts';
-import type { Threads } from './threads.ts';
+import type { ActiveThreads } from './threads.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-export interface WaysRound {
-  /** Ephemeral; else through the command that asked; else as a direct message. */
-  whisper(address: Address, user: string, rendered: Rendered): Promise<Delivery>;
+export interface Fallbacks {
+  /** Sends a private reply as an ephemeral message, or else through the user's command, or else as a direct message. */
+  sendPrivately(address: Address, user: string, rendered: RenderedMessage): Promise<DeliveryResult>;
   /**
-   * Where Slack refused it, for the reason of `refusal`: through a recent command there, else directly to whoever gave it. Null when
-   * there was none.
+   * Delivers a message that Slack rejected with `rejection`: through a recent command in the channel, or else by direct
+   * message to the user who ran that command. Returns null if there is no such command.
    */
-  answer(address: Address, rendered: Rendered, refusal: unknown): Promise<Delivery | null>;
+  replyViaCommand(address: Address, rendered: RenderedMessage, rejection: unknown): Promise<DeliveryResult | null>;
 }
 
-export interface WaysRoundOptions {
+export interface FallbackDeps {
   readonly api: SlackApi;
   readonly replies: Replies;
-  readonly threads: Threads;
+  readonly threads: ActiveThreads;
   readonly log: Log;
 }
 
-/** Messages without a `ts` that could be edited: ephemeral ones, and answers through a `response_url`. */
-const ONCE = 'once:';
-const INVITE = SLACK_DELIVERY.frozenWhileAbsent();
-/** Private channels are unknown to a bot that is not in them. */
-const ABSENT: readonly (string | null)[] = ['not_in_channel', 'channel_not_found'];
+/**
+ * External ID prefix for messages that cannot be edited, such as ephemeral messages and replies through a
+ * `response_url`.
+ */
+const UNEDITABLE_PREFIX = 'once:';
+const INVITE_NOTE = SLACK_DELIVERY.noUpdatesNotInChannel();
+/** Error codes that mean the bot is not in the channel. Slack reports a private channel as not found to non-members. */
+const NOT_IN_CHANNEL_CODES: readonly (string | null)[] = ['not_in_channel', 'channel_not_found'];
 
-export function isOnce(externalId: string | null): boolean {
-  return externalId?.startsWith(ONCE) === true;
+export function isUneditable(externalId: string | null): boolean {
+  return externalId?.startsWith(UNEDITABLE_PREFIX) === true;
 }
 
-export function createWaysRound({ api, replies, threads, log }: WaysRoundOptions): WaysRound {
-  async function whisper(address: Address, user: string, rendered: Rendered): Promise<Delivery> {
-    const thread = threadOf(address);
-    const isThere = thread !== null && threads.isSeen(address.channel, thread);
-    const place = { channel: address.channel, user, ...inThread(isThere ? thread : null) };
+export function createFallbacks({ api, replies, threads, log }: FallbackDeps): Fallbacks {
+  async function sendPrivately(address: Address, user: string, rendered: RenderedMessage): Promise<DeliveryResult> {
+    const thread = getThreadTs(address);
+    const isThreadVisible = thread !== null && threads.isActive(address.channel, thread);
+    const destination = { channel: address.channel, user, ...buildThreadParams(isThreadVisible ? thread : null) };
     let id: string;
     try {
-      const sent = await sendFitting(log, fileless(rendered, user, 'private'), ({ text, blocks }) =>
-        api.call('chat.postEphemeral', { ...place, text, blocks }),
+      const sent = await sendWithSizeFallback(log, withoutFiles(rendered, user, 'private'), ({ text, blocks }) =>
+        api.call('chat.postEphemeral', { ...destination, text, blocks }),
       );
-      id = stringOf(sent, 'message_ts') ?? '';
+      id = getString(sent, 'message_ts') ?? '';
     } catch (error) {
-      if (failureOf(error).kind === 'retry') throw error;
-      if (wayRound(error) === 'channel' && address.thread !== null) {
-        return whisper({ ...address, thread: null }, user, rendered);
+      if (toDeliveryFailure(error).kind === 'retry') throw error;
+      if (getFallbackKind(error) === 'channel' && address.thread !== null) {
+        return sendPrivately({ ...address, thread: null }, user, rendered);
       }
-      return (await answer({ ...address, user }, rendered, error)) ?? sayDirectly(user, rendered);
+      return (await replyViaCommand({ ...address, user }, rendered, error)) ?? sendDirectMessage(user, rendered);
     }
-    await giveFiles(address, user, rendered, 'private');
-    if (replies.isAfterClick() && rendered.data?.kind === 'refusal') await keepRefusal(user, rendered);
-    return { kind: 'delivered', externalId: `${ONCE}${id}` };
+    await deliverFiles(address, user, rendered, 'private');
+    if (replies.isAfterClick() && rendered.data?.kind === 'refusal') await repeatDenialDirectly(user, rendered);
+    return { kind: 'delivered', externalId: `${UNEDITABLE_PREFIX}${id}` };
   }
 
-  /** Slack shows the other one only to somebody who is looking: who clicks and puts the phone away would take it for done. */
-  async function keepRefusal(user: string, rendered: Rendered): Promise<void> {
+  /**
+   * Repeats the denial of a button click as a direct message. Slack shows an ephemeral message only to an active user,
+   * so a user who clicks and puts the phone away would assume that the action succeeded.
+   */
+  async function repeatDenialDirectly(user: string, rendered: RenderedMessage): Promise<void> {
     try {
-      await sayDirectly(user, rendered);
+      await sendDirectMessage(user, rendered);
     } catch (error) {
-      log.warn('why a click was refused could not be said directly', { reason: failureOf(error).reason });
+      log.warn('why a click was refused could not be said directly', { reason: toDeliveryFailure(error).reason });
     }
   }
 
-  async function sayDirectly(user: string, rendered: Rendered, tail: readonly Json[] = []): Promise<Delivery> {
-    const sent = await sendFitting(log, { ...rendered, tail }, ({ text, blocks }) =>
+  async function sendDirectMessage(
+    user: string,
+    rendered: RenderedMessage,
+    tail: readonly Json[] = [],
+  ): Promise<DeliveryResult> {
+    const sent = await sendWithSizeFallback(log, { ...rendered, tail }, ({ text, blocks }) =>
       api.call('chat.postMessage', { channel: user, text, blocks, unfurl_links: false, unfurl_media: false }),
     );
-    const place = { channel: stringOf(sent, 'channel') ?? user, thread: stringOf(sent, 'ts') ?? '' };
-    await sendFiles({ api, log }, place, rendered.files ?? []);
-    return { kind: 'delivered', externalId: `${ONCE}direct` };
+    const destination = { channel: getString(sent, 'channel') ?? user, thread: getString(sent, 'ts') ?? '' };
+    await sendFiles({ api, log }, destination, rendered.files ?? []);
+    return { kind: 'delivered', externalId: `${UNEDITABLE_PREFIX}direct` };
   }
 
-  async function answer(address: Address, rendered: Rendered, refusal: unknown): Promise<Delivery | null> {
+  async function replyViaCommand(
+    address: Address,
+    rendered: RenderedMessage,
+    rejection: unknown,
+  ): Promise<DeliveryResult | null> {
     const { channel, user } = address;
-    const asked = replies.take(channel, user);
-    if (asked === null) return null;
-    const { url } = asked;
-    if (url === null) return sayDirectly(asked.user, rendered, elsewhere(channel, refusal));
-    const thread = threadOf(address);
-    const why = user === null ? [contextOf(isAbsent(refusal) ? INVITE : notKept(refusal))] : [];
-    const what = fileless(rendered, asked.user, 'not-a-member');
+    const requester = replies.take(channel, user);
+    if (requester === null) return null;
+    const { url } = requester;
+    if (url === null) return sendDirectMessage(requester.user, rendered, buildRedirectNote(channel, rejection));
+    const thread = getThreadTs(address);
+    const why =
+      user === null
+        ? [buildContextBlock(isNotInChannel(rejection) ? INVITE_NOTE : formatUneditableNote(rejection))]
+        : [];
+    const content = withoutFiles(rendered, requester.user, 'not-a-member');
     try {
-      await sendFitting(log, { ...what, tail: [...what.tail, ...why] }, ({ text, blocks }) =>
+      await sendWithSizeFallback(log, { ...content, tail: [...content.tail, ...why] }, ({ text, blocks }) =>
         api.respond(url, {
           response_type: user === null ? 'in_channel' : 'ephemeral',
           replace_original: false,
-          // A thread takes what everybody sees: https://docs.slack.dev/interactivity/handling-user-interaction#publishing_in_thread
-          ...(user === null ? inThread(thread) : {}),
+          // Only public replies can be posted in a thread:
+          // https://docs.slack.dev/interactivity/handling-user-interaction#publishing_in_thread
+          ...(user === null ? buildThreadParams(thread) : {}),
           text,
           blocks,
         }),
       );
     } catch (error) {
-      log.warn('a command could not be answered; its person is told directly', { reason: failureOf(error).reason });
-      return sayDirectly(asked.user, rendered, elsewhere(channel, refusal));
+      log.warn('a command could not be answered; its person is told directly', {
+        reason: toDeliveryFailure(error).reason,
+      });
+      return sendDirectMessage(requester.user, rendered, buildRedirectNote(channel, rejection));
     }
     log.warn('answered through the command itself: the bot may not write there', { channel });
-    await giveFiles(address, asked.user, rendered, 'not-a-member');
-    return { kind: 'delivered', externalId: `${ONCE}${channel}` };
+    await deliverFiles(address, requester.user, rendered, 'not-a-member');
+    return { kind: 'delivered', externalId: `${UNEDITABLE_PREFIX}${channel}` };
   }
 
-  /** After the answer that announced them. When it fails, the person is told where the answer stands. */
-  async function giveFiles(address: Address, user: string, { files = [] }: Rendered, why: NoThread): Promise<void> {
-    const problem = await sendDirectly({ api, log }, user, { files, why });
+  /**
+   * Sends the files by direct message after the reply that announced them. A failure is reported privately in the
+   * channel of that reply.
+   */
+  async function deliverFiles(
+    address: Address,
+    user: string,
+    { files = [] }: RenderedMessage,
+    why: NoThreadReason,
+  ): Promise<void> {
+    const problem = await sendFilesDirectly({ api, log }, user, { files, why });
     if (problem === null) return;
     try {
-      await whisper({ ...address, user }, user, problem);
+      await sendPrivately({ ...address, user }, user, problem);
     } catch (error) {
-      log.warn('that files could not be given could not be said', { reason: failureOf(error).reason });
+      log.warn('that files could not be given could not be said', { reason: toDeliveryFailure(error).reason });
     }
   }
 
-  return { whisper, answer };
+  return { sendPrivately, replyViaCommand };
 }
 
-function isAbsent(refusal: unknown): boolean {
-  return ABSENT.includes(codeOf(refusal));
+function isNotInChannel(rejection: unknown): boolean {
+  return NOT_IN_CHANNEL_CODES.includes(getErrorCode(rejection));
 }
 
-function notKept(refusal: unknown): string {
-  return SLACK_DELIVERY.frozen(escapeText(failureOf(refusal).reason));
+function formatUneditableNote(rejection: unknown): string {
+  return SLACK_DELIVERY.noUpdates(escapeText(toDeliveryFailure(rejection).reason));
 }
 
-/** Small print of an answer that stands somewhere else than where it was asked for. */
-function elsewhere(channel: string, refusal: unknown): readonly Json[] {
-  const place = /^[CG][A-Z0-9]{1,20}$/.test(channel) ? `<#${channel}>` : null;
-  const next = isAbsent(refusal) ? SLACK_DELIVERY.invite() : escapeText(failureOf(refusal).reason);
-  return [contextOf(SLACK_DELIVERY.elsewhere(place, next))];
+/** Builds the footnote that explains why a reply was sent by direct message instead of in the channel. */
+function buildRedirectNote(channel: string, rejection: unknown): readonly Json[] {
+  const destination = /^[CG][A-Z0-9]{1,20}$/.test(channel) ? `<#${channel}>` : null;
+  const next = isNotInChannel(rejection) ? SLACK_DELIVERY.invite() : escapeText(toDeliveryFailure(rejection).reason);
+  return [buildContextBlock(SLACK_DELIVERY.sentHereInstead(destination, next))];
 }
 
-/** The answer where files can't stand below it: it says where they are. */
-function fileless({ message, data, files = [] }: Rendered, user: string, why: NoThread): Required<Fitting> {
-  const tail = directNote(files, user, why).map(contextOf);
-  return { message: files.length === 0 ? message : withoutPictures(message), data, tail };
+/**
+ * Prepares a reply that cannot have attachments: removes its images and adds a note that says where the files are sent.
+ */
+function withoutFiles(
+  { message, data, files = [] }: RenderedMessage,
+  user: string,
+  why: NoThreadReason,
+): Required<OutgoingCard> {
+  const tail = formatDirectFilesNote(files, user, why).map(buildContextBlock);
+  return { message: files.length === 0 ? message : withoutImages(message), data, tail };
 }
 
-export function inThread(thread: string | null): Json {
+export function buildThreadParams(thread: string | null): Json {
   return thread === null ? {} : { thread_ts: thread };
 }
 
-/** Whoever was answered once has no thread there. */
-export function threadOf({ thread, channel }: Address): string | null {
-  return thread === null || isOnce(thread) ? null : splitId(thread, channel).ts;
+/** Returns the `ts` of the address's thread, or null if there is none. An uneditable message cannot have a thread. */
+export function getThreadTs({ thread, channel }: Address): string | null {
+  return thread === null || isUneditable(thread) ? null : parseExternalId(thread, channel).ts;
 }
 
-/** A message to a person stands in a conversation whose id only Slack's answer names: it is kept before the `ts`. */
-export function splitId(externalId: string, channel: string): { readonly channel: string; readonly ts: string } {
+/**
+ * Splits an external ID into channel and `ts`. A direct message has the ID `channel/ts`, because its conversation ID is
+ * only known from Slack's response.
+ */
+export function parseExternalId(
+  externalId: string,
+  channel: string,
+): { readonly channel: string; readonly ts: string } {
   const at = externalId.indexOf('/');
   return at === -1 ? { channel, ts: externalId } : { channel: externalId.slice(0, at), ts: externalId.slice(at + 1) };
 }

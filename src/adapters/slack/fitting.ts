@@ -1,51 +1,57 @@
-/** A card as it is, then smaller, then as one line with its buttons, for as long as Slack refuses the form. */
-import type { Rendered } from '../../ports/chat.ts';
+/**
+ * Sends a card and retries with less content if Slack rejects its blocks: first at half the size, then as the summary
+ * line with its buttons.
+ */
+import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { insist } from '../chat-common/insist.ts';
-import { codeOf, wayRound } from './errors.ts';
+import { sendWithFallback } from '../chat-common/insist.ts';
+import { getErrorCode, getFallbackKind } from './errors.ts';
 import type { Json } from './json.ts';
-import { MESSAGE } from './limits.ts';
-import { renderBare, renderMessage, type Payload } from './render.ts';
+import { MESSAGE_LIMITS } from './limits.ts';
+import { renderSummaryOnly, renderMessage, type SlackPayload } from './render.ts';
 
-export interface Fitting extends Pick<Rendered, 'message' | 'data'> {
-  /** Blocks that stand below it, whatever of it is cut. */
+export interface OutgoingCard extends Pick<RenderedMessage, 'message' | 'data'> {
+  /** Blocks that are appended to the card regardless of how much of the card is cut. */
   readonly tail?: readonly Json[];
 }
 
-/** What a note below a message may cost. */
-const TAIL_COST = 800;
+/** JSON characters reserved for the `tail` blocks. */
+const TAIL_RESERVE = 800;
 
-export function sendFitting<T>(
+export function sendWithSizeFallback<T>(
   log: Log,
-  { message, data, tail = [] }: Fitting,
-  send: (payload: Payload) => Promise<T>,
+  { message, data, tail = [] }: OutgoingCard,
+  send: (payload: SlackPayload) => Promise<T>,
 ): Promise<T> {
-  const together = MESSAGE.together - (tail.length === 0 ? 0 : TAIL_COST);
-  const whole = ({ text, blocks }: Payload): Payload => ({
+  const fullBudget = MESSAGE_LIMITS.totalJson - (tail.length === 0 ? 0 : TAIL_RESERVE);
+  const appendTail = ({ text, blocks }: SlackPayload): SlackPayload => ({
     text,
-    blocks: [...blocks.slice(0, MESSAGE.blocks - tail.length), ...tail],
+    blocks: [...blocks.slice(0, MESSAGE_LIMITS.blocks - tail.length), ...tail],
   });
-  // Without any budget it is one line.
-  const formOf = (budget: number): Payload =>
-    budget === 0 ? renderBare(message, data) : renderMessage(message, data, budget);
-  return insist(
-    together,
-    (budget) => send(whole(formOf(budget))),
+  // A budget of 0 selects the summary-only form.
+  const renderWithin = (budget: number): SlackPayload =>
+    budget === 0 ? renderSummaryOnly(message, data) : renderMessage(message, data, budget);
+  return sendWithFallback(
+    fullBudget,
+    (budget) => send(appendTail(renderWithin(budget))),
     (budget, error) => {
-      if (wayRound(error) !== 'smaller' || budget === 0) return null;
-      log.warn('Slack refused the form of a card; it is sent smaller', { code: codeOf(error) });
-      return budget === together ? together / 2 : 0;
+      if (getFallbackKind(error) !== 'smaller' || budget === 0) return null;
+      log.warn('Slack refused the form of a card; it is sent smaller', { code: getErrorCode(error) });
+      return budget === fullBudget ? fullBudget / 2 : 0;
     },
   );
 }
 
-/** Small print, as `mrkdwn`. */
-export function contextOf(text: string): Json {
+/** Builds a context block, which Slack shows as small print, from `mrkdwn` text. */
+export function buildContextBlock(text: string): Json {
   return { type: 'context', elements: [{ type: 'mrkdwn', text, verbatim: true }] };
 }
 
-/** A line that calls those of Slack among these principals. Mentions in small print call nobody. */
-export function callOf(principals: readonly string[]): readonly Json[] {
+/**
+ * Builds a section that mentions the Slack users and groups among the principals. A context block would not work,
+ * because its mentions notify no one.
+ */
+export function buildMentionBlocks(principals: readonly string[]): readonly Json[] {
   const mentions = principals.flatMap((principal) => {
     const [, group, person] = /^slack:(?:group:(S\w+)|([UW]\w+))$/.exec(principal) ?? [];
     if (group !== undefined) return `<!subteam^${group}>`;

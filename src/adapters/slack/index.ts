@@ -1,5 +1,6 @@
 /**
- * Slack as a chat platform: puts the parts together. Loaded only when Slack is configured, since the SDK alone takes 90 MB.
+ * The Slack chat adapter. Wires the modules of this folder into a `ChatAdapter`. Loaded only when Slack is configured,
+ * because the SDK alone uses 90 MB.
  */
 import { setMaxListeners } from 'node:events';
 import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
@@ -7,63 +8,63 @@ import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { createApi } from './api.ts';
 import { checkSlack } from './doctor.ts';
-import { createConnection, type Receive } from './connect.ts';
-import { createDeliver } from './deliver.ts';
+import { createConnection, type ReceiveMode } from './connect.ts';
+import { createMessageSender } from './deliver.ts';
 import { listen, type Listener } from './listen.ts';
-import { createLogger } from './logger.ts';
-import { createPeople, groupsNamed } from './people.ts';
+import { createSdkLogger } from './logger.ts';
+import { createPeople, extractGroupIds } from './people.ts';
 import { createReplies } from './replies.ts';
-import { createThreads } from './threads.ts';
+import { createActiveThreads } from './threads.ts';
 
 export interface SlackChatOptions {
   readonly botToken: string;
-  readonly receive: Receive;
-  /** Read at each use: a reload changes its content. */
+  readonly receive: ReceiveMode;
+  /** Read on every use, because a configuration reload changes the contents. */
   readonly clusters: readonly ClusterConfig[];
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
-  /** Another Slack than Slack's own; for tests. */
+  /** Base URL override for the Slack API, for tests. */
   readonly apiUrl?: string;
-  /** How long `start` waits for Slack before it says `not-yet`, in ms. Default 10 s. */
+  /** How long `start` waits for Slack before it returns `not-yet`, in ms. Defaults to 10 s. */
   readonly readinessMs?: number;
 }
 
-const READINESS_MS = 10_000;
+const READY_TIMEOUT_MS = 10_000;
 
 export function createSlackChat(options: SlackChatOptions): ChatAdapter {
   const { botToken, receive, clusters, clock, timers } = options;
   const log = options.log.child({ platform: 'slack' });
-  const logger = createLogger(log);
+  const logger = createSdkLogger(log);
   const apiUrl = options.apiUrl ?? null;
   const api = createApi({ botToken, logger, apiUrl, clock });
   const replies = createReplies(() => clock.monotonicMs());
-  const threads = createThreads();
-  const groupsNow = (): readonly string[] => groupsNamed(clusters.flatMap(principalsOf));
+  const threads = createActiveThreads();
+  const listConfiguredGroups = (): readonly string[] => extractGroupIds(clusters.flatMap(listPrincipals));
   const people = createPeople({
     api,
     clock,
     log,
     get groups() {
-      return groupsNow();
+      return listConfiguredGroups();
     },
-    homes: () => connection.homes(),
+    workspaceIds: () => connection.workspaceIds(),
   });
-  const readinessMs = options.readinessMs ?? READINESS_MS;
+  const readinessMs = options.readinessMs ?? READY_TIMEOUT_MS;
   const connection = createConnection({ botToken, receive, apiUrl, api, clock, timers, log, logger, readinessMs });
-  const deliver = createDeliver({ api, replies, threads, log });
+  const sender = createMessageSender({ api, replies, threads, log });
   const detached = new AbortController();
-  // One listener for each answer that is under way.
+  // Each command in progress adds an abort listener, so disable the listener limit.
   setMaxListeners(0, detached.signal);
   let listener: Listener | null = null;
   return {
     platform: 'slack',
-    ...deliver,
+    ...sender,
     async groupsOf(id) {
       await people.warm();
-      return people.known({ id, name: null, team: null }).groups;
+      return people.findCached({ id, name: null, team: null }).groups;
     },
-    async start(surface) {
+    async start(chatApi) {
       listener ??= listen({
         app: connection.app,
         api,
@@ -71,7 +72,7 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
         replies,
         threads,
         log,
-        surface,
+        surface: chatApi,
         botUser: connection.botUser,
         detached: detached.signal,
         isStopped: () => detached.signal.aborted,
@@ -83,19 +84,19 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
     async stop() {
       detached.abort();
       await connection.stop();
-      await listener?.handedOver();
+      await listener?.drain();
     },
     crashed(error) {
       const stack = error instanceof Error ? (error.stack ?? '') : '';
       if (!/node_modules[\\/]@slack[\\/](?:bolt|socket-mode)[\\/]/.test(stack)) return false;
-      connection.renew();
+      connection.reconnect();
       return true;
     },
     isUp: connection.isUp,
-    check: () => checkSlack({ api, clusters, connection, groups: groupsNow() }),
+    check: () => checkSlack({ api, clusters, connection, groups: listConfiguredGroups() }),
   };
 }
 
-function principalsOf({ roles, approvals }: ClusterConfig): readonly string[] {
+function listPrincipals({ roles, approvals }: ClusterConfig): readonly string[] {
   return [...roles.viewers, ...roles.operators, ...roles.approvers, ...approvals.breakGlass];
 }

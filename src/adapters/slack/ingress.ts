@@ -1,36 +1,44 @@
 /**
- * What Slack sends → what happened, in our words. Pure normalisers over payloads of which nothing is taken for granted; null for what
- * is none of our business. Ids of deliveries come from Slack, so that a repeated delivery has the same one on every socket.
+ * Validates Slack payloads and converts them to Lockstep's event types. Each parser returns null for a payload that is
+ * malformed or irrelevant. Delivery IDs are derived from Slack's own IDs, so a redelivered event has the same ID on
+ * every socket.
  */
 import { unescapeInput } from './escape.ts';
-import { readButton, type PressedButton } from './buttons.ts';
+import { parseButton, type ClickedButton } from './buttons.ts';
 import type { Json } from './json.ts';
-import { wordsOfMessage } from './note.ts';
+import { extractMessageText } from './note.ts';
 import type { SlackUser } from './people.ts';
-import { CLICK, COMMAND, HOME_OPENED, MENTION, SHORTCUT, SUBMISSION } from './payloads.ts';
+import {
+  CLICK_PAYLOAD,
+  COMMAND_PAYLOAD,
+  HOME_OPENED_PAYLOAD,
+  MENTION_PAYLOAD,
+  SHORTCUT_PAYLOAD,
+  SUBMISSION_PAYLOAD,
+} from './payloads.ts';
 
-interface Happened {
+interface SlackEvent {
   readonly deliveryId: string;
   readonly user: SlackUser;
   readonly channel: string;
   /** `ts` of the thread's root message, or null for the channel itself. */
   readonly thread: string | null;
-  /** It came from within that thread; else an answer begins it. */
+  /** Whether the event came from inside `thread`. If not, the reply starts that thread. */
   readonly isInThread: boolean;
 }
 
-/** What can open a form and be answered where the bot is not a member. */
-interface Interactive extends Happened {
+/** An event that can open a modal and can be answered in a channel where the bot is not a member. */
+interface InteractiveEvent extends SlackEvent {
   readonly triggerId: string;
   readonly responseUrl: string | null;
 }
 
-export interface Typed extends Interactive {
+export interface CommandEvent extends InteractiveEvent {
   readonly line: string;
 }
 
-export function readCommand(body: unknown): Typed | null {
-  const { data } = COMMAND.safeParse(body);
+export function parseCommandEvent(body: unknown): CommandEvent | null {
+  const { data } = COMMAND_PAYLOAD.safeParse(body);
   if (data === undefined) return null;
   return {
     deliveryId: `slack:command:${data.trigger_id}`,
@@ -40,28 +48,28 @@ export function readCommand(body: unknown): Typed | null {
     isInThread: false,
     triggerId: data.trigger_id,
     responseUrl: data.response_url,
-    line: orHelp(unescapeInput(data.text ?? '')),
+    line: defaultToHelp(unescapeInput(data.text ?? '')),
   };
 }
 
-export interface Mentioned extends Happened {
+export interface MentionEvent extends SlackEvent {
   readonly line: string;
 }
 
-/** A mention in the channel is answered in that message's thread. */
-export function readMention(body: unknown, botUser: string | null): Mentioned | null {
-  const { data } = MENTION.safeParse(body);
+/** Parses a mention of the bot. A top-level mention is answered in a thread on that message. */
+export function parseMentionEvent(body: unknown, botUser: string | null): MentionEvent | null {
+  const { data } = MENTION_PAYLOAD.safeParse(body);
   if (data === undefined) return null;
   const { event } = data;
   if (event.bot_id !== null || event.edited !== undefined || event.user === botUser) return null;
   return {
-    // Slack gives an event that it sends again the same event_id.
+    // Slack reuses the `event_id` when it redelivers an event.
     deliveryId: `slack:event:${data.event_id}`,
     user: { id: event.user, name: null, team: event.user_team ?? event.team },
     channel: event.channel,
     thread: event.thread_ts ?? event.ts,
     isInThread: event.thread_ts !== null,
-    line: orHelp(unescapeInput(withoutMention(event.text ?? '', botUser))),
+    line: defaultToHelp(unescapeInput(withoutMention(event.text ?? '', botUser))),
   };
 }
 
@@ -70,32 +78,32 @@ function withoutMention(text: string, botUser: string | null): string {
   return text.replace(mention, ' ').trim();
 }
 
-function orHelp(line: string): string {
+function defaultToHelp(line: string): string {
   return line.trim() === '' ? 'help' : line.trim();
 }
 
-export interface Clicked extends Interactive {
-  readonly button: PressedButton;
-  /** `ts` of the message that has it; null for one that only this person sees, which has no thread. */
+export interface ClickEvent extends InteractiveEvent {
+  readonly button: ClickedButton;
+  /** `ts` of the message that contains the button. Null for an ephemeral message, which cannot have a thread. */
   readonly messageTs: string | null;
-  /** On the person's own page, not in a conversation. */
+  /** Whether the click was on the App Home tab rather than in a conversation. */
   readonly isHome: boolean;
 }
 
-export function readClick(body: unknown): Clicked | null {
-  const { data } = CLICK.safeParse(body);
+export function parseClickEvent(body: unknown): ClickEvent | null {
+  const { data } = CLICK_PAYLOAD.safeParse(body);
   if (data === undefined) return null;
   const { user, actions, container, message } = data;
-  const button = readButton(actions[0].action_id, actions[0].value ?? undefined);
+  const button = parseButton(actions[0].action_id, actions[0].value ?? undefined);
   if (button === null) return null;
   const channel = data.channel.id ?? container.channel_id;
   const root = message.thread_ts ?? container.thread_ts;
-  // The root of a thread names itself as its thread: that is the channel.
+  // A thread's root message has its own `ts` as `thread_ts`. Treat a click there as a click in the channel.
   const thread = root === (message.ts ?? container.message_ts) ? null : root;
   return {
     deliveryId: `slack:action:${data.trigger_id}`,
     user,
-    // A click on the person's own page is answered in the conversation with the app.
+    // A click on the App Home tab has no channel, so reply in the user's direct messages with the app.
     channel: channel ?? user.id,
     thread,
     isInThread: thread !== null,
@@ -107,16 +115,16 @@ export function readClick(body: unknown): Clicked | null {
   };
 }
 
-export interface Noted extends Interactive {
+export interface ShortcutEvent extends InteractiveEvent {
   readonly text: string;
-  /** A name, or the id of a person, whose name Slack does not send. */
+  /** The author's name, or a user ID if Slack did not include the name. */
   readonly author: string;
   readonly messageTs: string;
   readonly writtenAt: number;
 }
 
-export function readShortcut(body: unknown): Noted | null {
-  const { data } = SHORTCUT.safeParse(body);
+export function parseShortcutEvent(body: unknown): ShortcutEvent | null {
+  const { data } = SHORTCUT_PAYLOAD.safeParse(body);
   if (data === undefined) return null;
   const { message } = data;
   const ts = message.ts ?? data.message_ts;
@@ -129,32 +137,32 @@ export function readShortcut(body: unknown): Noted | null {
     isInThread: message.thread_ts !== null,
     triggerId: data.trigger_id,
     responseUrl: data.response_url,
-    text: wordsOfMessage(message),
+    text: extractMessageText(message),
     author: message.username ?? message.bot_profile.name ?? message.user ?? message.bot_id ?? 'unknown',
     messageTs: ts,
-    writtenAt: timeOf(ts),
+    writtenAt: tsToMs(ts),
   };
 }
 
-/** `1700000000.000100` → ms. */
-function timeOf(ts: string): number {
+/** Converts a Slack `ts` such as `1700000000.000100` to Unix milliseconds. */
+function tsToMs(ts: string): number {
   const seconds = Number.parseFloat(ts);
   return Number.isFinite(seconds) ? Math.floor(seconds * 1000) : 0;
 }
 
-export interface Sent {
+export interface SubmissionEvent {
   readonly deliveryId: string;
   readonly user: SlackUser;
   readonly view: Json;
 }
 
-export function readSubmission(body: unknown): Sent | null {
-  const { data } = SUBMISSION.safeParse(body);
-  // One form is sent once: its id stands for it, however often it is delivered.
+export function parseSubmissionEvent(body: unknown): SubmissionEvent | null {
+  const { data } = SUBMISSION_PAYLOAD.safeParse(body);
+  // A modal can be submitted only once, so its view ID identifies the submission across redeliveries.
   return data === undefined ? null : { deliveryId: `slack:view:${data.view.id}`, ...data };
 }
 
-/** Who opened the app's own page; null for its other tabs. */
-export function readHomeOpened(body: unknown): string | null {
-  return HOME_OPENED.safeParse(body).data?.event.user ?? null;
+/** Returns the ID of the user who opened the App Home tab, or null for the app's other tabs. */
+export function parseHomeOpenedEvent(body: unknown): string | null {
+  return HOME_OPENED_PAYLOAD.safeParse(body).data?.event.user ?? null;
 }

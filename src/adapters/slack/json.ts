@@ -1,15 +1,15 @@
-/** Single fields out of Slack's answers, and out of the blocks of messages and forms. */
+/** Safe accessors for fields of untyped JSON from Slack: API responses, message blocks and modals. */
 import { isRecord } from '../../domain/common/json.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 
-export function recordOf(value: unknown, key: string): Json {
-  const found = isRecord(value) ? value[key] : undefined;
-  return isRecord(found) ? found : {};
+export function getRecord(value: unknown, key: string): Json {
+  const field = isRecord(value) ? value[key] : undefined;
+  return isRecord(field) ? field : {};
 }
 
-/** Null for what is absent, empty or no text. */
-export function stringOf(value: unknown, key: string): string | null {
-  const found = isRecord(value) ? value[key] : undefined;
-  return typeof found === 'string' && found !== '' ? found : null;
+/** Returns a string field, or null if the field is missing, empty or not a string. */
+export function getString(value: unknown, key: string): string | null {
+  const field = isRecord(value) ? value[key] : undefined;
+  return typeof field === 'string' && field !== '' ? field : null;
 }

@@ -1,22 +1,22 @@
 /**
- * Slack's ceilings as data, each with the vendor's page. Renderer, forms and the tests' validator read them; nothing here acts.
- * Lengths are in UTF-16 units: never fewer than the characters that Slack counts.
+ * Slack's limits, each with a link to its documentation. Used by the renderer, forms and the test validator. Lengths
+ * are measured in UTF-16 code units, which is never less than the character count that Slack uses.
  */
 
 /** https://docs.slack.dev/reference/methods/chat.postMessage and https://docs.slack.dev/reference/block-kit/blocks */
-export const MESSAGE = {
+export const MESSAGE_LIMITS = {
   text: 4000,
   blocks: 50,
   header: 150,
   sectionText: 3000,
   contextText: 2000,
-  /** Blocks as JSON; `msg_blocks_too_long` was seen near 13,200 characters. */
-  together: 12_800,
+  /** Total length of a message's blocks as JSON. `msg_blocks_too_long` has been observed at about 13,200 characters. */
+  totalJson: 12_800,
   files: 10,
 } as const;
 
 /** https://docs.slack.dev/reference/block-kit/block-elements/button-element, …/blocks/actions-block, …/confirmation-dialog-object */
-export const BUTTON = {
+export const BUTTON_LIMITS = {
   perBlock: 25,
   text: 75,
   actionId: 255,
@@ -27,7 +27,7 @@ export const BUTTON = {
 } as const;
 
 /** https://docs.slack.dev/reference/views/modal-views, …/blocks/input-block, …/block-elements/select-menu-element */
-export const MODAL = {
+export const MODAL_LIMITS = {
   title: 24,
   submit: 24,
   blocks: 100,
@@ -41,11 +41,17 @@ export const MODAL = {
   optionValue: 150,
 } as const;
 
-/** https://docs.slack.dev/reference/views/home-tab-views; `together`: of 250 kB, with room for what takes several bytes. */
-export const HOME = { blocks: 100, together: 80_000 } as const;
+/**
+ * https://docs.slack.dev/reference/views/home-tab-views. `totalJson` stays within Slack's 250 kB even with multi-byte
+ * characters.
+ */
+export const HOME_LIMITS = { blocks: 100, totalJson: 80_000 } as const;
 
 /** https://docs.slack.dev/interactivity/handling-user-interaction#message_responses */
-export const RESPONSE_URL = { uses: 5, lifeMs: 30 * 60_000 } as const;
+export const RESPONSE_URL_LIMITS = { uses: 5, ttlMs: 30 * 60_000 } as const;
 
-/** What a code block takes on a phone without breaking its lines; a wider table becomes a list. A choice of ours. */
-export const TABLE_COLUMNS = 36;
+/**
+ * Width in characters of a code block that fits on a phone without wrapping. Wider tables are rendered as lists. This
+ * limit is Lockstep's, not Slack's.
+ */
+export const MAX_TABLE_WIDTH = 36;

@@ -1,73 +1,94 @@
 /**
- * What happens in Slack → the app. Acknowledges first, always, then works without being waited for; knows how a form is opened and
- * where answers go. Owns what is under way, so that a stop can wait until it was handed over.
+ * Receives Slack events and dispatches them to the app. Each event is acknowledged first and then handled in the
+ * background, which includes opening modals and recording where to reply. Pending events are tracked so that shutdown
+ * can wait until they are dispatched.
  */
 import type { App } from '@slack/bolt';
 import type { Inbound } from '../../app/inbound/inbound.ts';
-import type { Choice, CommandShape, Surface } from '../../app/inbound/chat-api.ts';
+import type { Choice, CommandShape, ChatApi } from '../../app/inbound/chat-api.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBounded } from '../chat-common/bounded.ts';
-import { createUnderWay } from '../chat-common/under-way.ts';
+import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createPendingTasks } from '../chat-common/under-way.ts';
 import type { SlackApi } from './api.ts';
-import { failureOf } from './errors.ts';
-import { ASK, askForm, commandForm, findForm, FORM, readSubmitted, type Origin } from './forms.ts';
+import { toDeliveryFailure } from './errors.ts';
+import {
+  PROMPT_CALLBACK_ID,
+  buildPromptForm,
+  buildCommandForm,
+  findFormCommand,
+  FORM_CALLBACK_ID,
+  parseFormSubmission,
+  type FormOrigin,
+} from './forms.ts';
 import { publishHome } from './home.ts';
 import {
-  readClick,
-  readCommand,
-  readHomeOpened,
-  readMention,
-  readShortcut,
-  readSubmission,
-  type Clicked,
-  type Mentioned,
-  type Noted,
-  type Typed,
+  parseClickEvent,
+  parseCommandEvent,
+  parseHomeOpenedEvent,
+  parseMentionEvent,
+  parseShortcutEvent,
+  parseSubmissionEvent,
+  type ClickEvent,
+  type MentionEvent,
+  type ShortcutEvent,
+  type CommandEvent,
 } from './ingress.ts';
-import { stringOf, type Json } from './json.ts';
+import { getString, type Json } from './json.ts';
 import type { People } from './people.ts';
-import { REINSTALL } from '../../messages/slack/refusals.ts';
-import { COMMAND, SHORTCUT } from './registration.ts';
+import { REINSTALL_HINT } from '../../messages/slack/refusals.ts';
+import { SLASH_COMMAND, SHORTCUT_CALLBACK_ID } from './registration.ts';
 import type { Replies } from './replies.ts';
-import type { Threads } from './threads.ts';
+import type { ActiveThreads } from './threads.ts';
 
-export interface ListenOptions {
+export interface ListenerDeps {
   readonly app: App;
   readonly api: SlackApi;
   readonly people: People;
   readonly replies: Replies;
-  readonly threads: Threads;
+  readonly threads: ActiveThreads;
   readonly log: Log;
-  readonly surface: Surface;
+  readonly surface: ChatApi;
   readonly botUser: () => string | null;
-  /** Fires at stop: people no longer wait for answers of this process. */
+  /** Aborted on shutdown, so that commands stop waiting for their results. */
   readonly detached: AbortSignal;
-  /** From then on nothing is acknowledged: Slack tells the person, or sends it again. */
+  /**
+   * Whether shutdown has begun. Events are then left unacknowledged, so Slack redelivers them or shows the user an
+   * error.
+   */
   readonly isStopped: () => boolean;
 }
 
 export interface Listener {
-  /** Resolves when everything that was acknowledged has been handed over to the app. */
-  handedOver(): Promise<void>;
+  /** Resolves when every acknowledged event has been dispatched to the app. */
+  drain(): Promise<void>;
 }
 
-type Body = Inbound['body'];
+type InboundBody = Inbound['body'];
 
-const MOST_OPENED = 1_000;
+const MAX_TRACKED_TRIGGERS = 1_000;
 
-export function listen(options: ListenOptions): Listener {
+export function listen(options: ListenerDeps): Listener {
   const { app, api, people, replies, threads, log, surface } = options;
-  const underWay = createUnderWay();
-  const opened = createBounded<true>(MOST_OPENED);
+  const pendingTasks = createPendingTasks();
+  const openedTriggers = createBoundedMap<true>(MAX_TRACKED_TRIGGERS);
 
-  /** The work behind an acknowledgement: its end is awaited by nobody but a stop. */
-  function begin(work: () => Promise<void>): void {
-    underWay.add(work().catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause)));
+  /** Runs the handler of an acknowledged event in the background. Only shutdown waits for it. */
+  function runInBackground(work: () => Promise<void>): void {
+    pendingTasks.add(work().catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause)));
   }
 
-  /** Handed over: the app claims the delivery and works; its end may take as long as a run. */
-  function handOver(deliveryId: string, person: Person, origin: Origin, body: Body, after?: () => Promise<void>): void {
+  /**
+   * Passes an event to the app, which deduplicates and handles it. The result is not awaited, because handling can take
+   * as long as a run.
+   */
+  function dispatch(
+    deliveryId: string,
+    person: Person,
+    origin: FormOrigin,
+    body: InboundBody,
+    after?: () => Promise<void>,
+  ): void {
     const { channel, thread } = origin;
     const address = { platform: 'slack', channel, user: null, thread } as const;
     const work = () => surface.handle({ deliveryId, person, address, body, detached: options.detached });
@@ -76,152 +97,166 @@ export function listen(options: ListenOptions): Listener {
       .catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause));
   }
 
-  function remember(happened: Typed | Clicked | Noted | Mentioned): void {
-    const { channel, user, thread, isInThread } = happened;
-    if (thread !== null && isInThread) threads.seen(channel, thread);
-    const url = 'responseUrl' in happened ? happened.responseUrl : null;
+  function recordReplyTarget(event: CommandEvent | ClickEvent | ShortcutEvent | MentionEvent): void {
+    const { channel, user, thread, isInThread } = event;
+    if (thread !== null && isInThread) threads.markActive(channel, thread);
+    const url = 'responseUrl' in event ? event.responseUrl : null;
     if (url !== null) replies.remember({ channel, user: user.id, url });
   }
 
-  /** A form is opened once however often its event is delivered; a repeated one counts as opened. */
+  /** Opens a modal at most once per trigger ID and returns whether it opened. A redelivered event counts as opened. */
   async function openForm(trigger: string, view: Json): Promise<boolean> {
-    if (opened.has(trigger)) return true;
-    opened.set(trigger, true);
+    if (openedTriggers.has(trigger)) return true;
+    openedTriggers.set(trigger, true);
     try {
       await api.call('views.open', { trigger_id: trigger, view });
       return true;
     } catch (error) {
-      log.warn('a Slack form could not be opened', { reason: failureOf(error).reason });
+      log.warn('a Slack form could not be opened', { reason: toDeliveryFailure(error).reason });
       return false;
     }
   }
 
-  async function onTyped(typed: Typed): Promise<void> {
-    const command = findForm(surface.commands, typed.line);
+  async function handleCommand(commandEvent: CommandEvent): Promise<void> {
+    const command = findFormCommand(surface.commands, commandEvent.line);
     if (command !== undefined) {
-      // Slack opens it within 3 s alone: nothing is asked of it before. What can't be chosen yet is typed.
-      const form = commandForm(command, await choicesOf(surface, people.known(typed.user), command), typed);
-      if (await openForm(typed.triggerId, form)) return;
+      // The trigger ID expires after 3 s, so use cached user data instead of calling Slack. Fields without choices
+      // become text inputs.
+      const form = buildCommandForm(
+        command,
+        await fetchFormChoices(surface, people.findCached(commandEvent.user), command),
+        commandEvent,
+      );
+      if (await openForm(commandEvent.triggerId, form)) return;
     }
-    const person = await people.find(typed.user);
-    // Without a form the app says what is missing.
-    handOver(typed.deliveryId, person, typed, { kind: 'line', text: typed.line });
+    const person = await people.find(commandEvent.user);
+    // If no form was opened, the app reports any missing arguments.
+    dispatch(commandEvent.deliveryId, person, commandEvent, { kind: 'line', text: commandEvent.line });
   }
 
-  async function onClicked(clicked: Clicked): Promise<void> {
-    const { button } = clicked;
+  async function handleButtonClick(click: ClickEvent): Promise<void> {
+    const { button } = click;
     if (button.kind === 'ask') {
-      const isOpen = await openForm(clicked.triggerId, askForm(button.token, button.ask, clicked));
+      const isOpen = await openForm(click.triggerId, buildPromptForm(button.token, button.ask, click));
       if (isOpen || button.ask.required) return;
     }
-    const person = await people.find(clicked.user);
+    const person = await people.find(click.user);
     const refresh = (): Promise<void> => publishHome({ api, log, surface }, person);
-    const body = { kind: 'press', token: button.token, message: clicked.messageTs } as const;
-    handOver(clicked.deliveryId, person, clicked, body, clicked.isHome ? refresh : undefined);
+    const body = { kind: 'press', token: button.token, message: click.messageTs } as const;
+    dispatch(click.deliveryId, person, click, body, click.isHome ? refresh : undefined);
   }
 
-  async function onNoted(noted: Noted): Promise<void> {
-    const { text, writtenAt } = noted;
-    const asked = [people.find(noted.user), permalinkOf(api, noted), people.nameOf(noted.author)] as const;
-    const [person, permalink, author] = await Promise.all(asked);
-    handOver(noted.deliveryId, person, noted, { kind: 'note', note: { text, author, permalink, writtenAt } });
+  async function handleShortcut(shortcut: ShortcutEvent): Promise<void> {
+    const { text, writtenAt } = shortcut;
+    const lookups = [
+      people.find(shortcut.user),
+      fetchPermalink(api, shortcut),
+      people.resolveName(shortcut.author),
+    ] as const;
+    const [person, permalink, author] = await Promise.all(lookups);
+    dispatch(shortcut.deliveryId, person, shortcut, { kind: 'note', note: { text, author, permalink, writtenAt } });
   }
 
-  async function onSubmitted(payload: unknown): Promise<void> {
-    const sent = readSubmission(payload);
-    const submitted = sent === null ? null : readSubmitted(sent.view, surface.commands);
-    if (sent === null || submitted === null) return;
-    const person = await people.find(sent.user);
-    const body: Body =
-      submitted.kind === 'fields'
-        ? { kind: 'fields', command: submitted.command, fields: submitted.fields }
-        : { kind: 'press', token: submitted.token, text: submitted.words };
-    handOver(sent.deliveryId, person, submitted.origin, body);
+  async function handleFormSubmit(payload: unknown): Promise<void> {
+    const submissionEvent = parseSubmissionEvent(payload);
+    const submission = submissionEvent === null ? null : parseFormSubmission(submissionEvent.view, surface.commands);
+    if (submissionEvent === null || submission === null) return;
+    const person = await people.find(submissionEvent.user);
+    const body: InboundBody =
+      submission.kind === 'fields'
+        ? { kind: 'fields', command: submission.command, fields: submission.fields }
+        : { kind: 'press', token: submission.token, text: submission.words };
+    dispatch(submissionEvent.deliveryId, person, submission.origin, body);
   }
 
-  app.command(COMMAND, async ({ ack, body }) => {
+  app.command(SLASH_COMMAND, async ({ ack, body }) => {
     if (options.isStopped()) return;
     await ack();
-    const typed = readCommand(body);
-    if (typed === null) return;
-    remember(typed);
-    begin(() => onTyped(typed));
+    const commandEvent = parseCommandEvent(body);
+    if (commandEvent === null) return;
+    recordReplyTarget(commandEvent);
+    runInBackground(() => handleCommand(commandEvent));
   });
   app.action(/^(?:press|ask):/, async ({ ack, body }) => {
     if (options.isStopped()) return;
     await ack();
-    const clicked = readClick(body);
-    if (clicked === null) return;
-    remember(clicked);
-    begin(() => onClicked(clicked));
+    const click = parseClickEvent(body);
+    if (click === null) return;
+    recordReplyTarget(click);
+    runInBackground(() => handleButtonClick(click));
   });
-  app.shortcut(SHORTCUT, async ({ ack, body }) => {
+  app.shortcut(SHORTCUT_CALLBACK_ID, async ({ ack, body }) => {
     if (options.isStopped()) return;
     await ack();
-    const noted = readShortcut(body);
-    if (noted === null) return;
-    remember(noted);
-    begin(() => onNoted(noted));
+    const shortcut = parseShortcutEvent(body);
+    if (shortcut === null) return;
+    recordReplyTarget(shortcut);
+    runInBackground(() => handleShortcut(shortcut));
   });
-  app.view(new RegExp(`^(?:${FORM}|${ASK})$`), async ({ ack, body }) => {
+  app.view(new RegExp(`^(?:${FORM_CALLBACK_ID}|${PROMPT_CALLBACK_ID})$`), async ({ ack, body }) => {
     if (options.isStopped()) return;
     await ack();
-    begin(() => onSubmitted(body));
+    runInBackground(() => handleFormSubmit(body));
   });
-  // Events are acknowledged by the SDK before a listener runs: none of them is turned away.
+  // The SDK acknowledges these events before the listener runs, so they must be handled even during shutdown.
   app.event('app_mention', ({ body }) => {
-    const mentioned = readMention(body, options.botUser());
-    if (mentioned === null) return Promise.resolve();
-    remember(mentioned);
-    begin(async () => {
-      const person = await people.find(mentioned.user);
-      handOver(mentioned.deliveryId, person, mentioned, { kind: 'line', text: mentioned.line });
+    const mention = parseMentionEvent(body, options.botUser());
+    if (mention === null) return Promise.resolve();
+    recordReplyTarget(mention);
+    runInBackground(async () => {
+      const person = await people.find(mention.user);
+      dispatch(mention.deliveryId, person, mention, { kind: 'line', text: mention.line });
     });
     return Promise.resolve();
   });
   app.event('app_home_opened', ({ body }) => {
-    const user = readHomeOpened(body);
+    const user = parseHomeOpenedEvent(body);
     if (user === null) return Promise.resolve();
-    begin(async () => publishHome({ api, log, surface }, await people.find({ id: user, name: null, team: null })));
+    runInBackground(async () =>
+      publishHome({ api, log, surface }, await people.find({ id: user, name: null, team: null })),
+    );
     return Promise.resolve();
   });
-  // An uninstalled app hears this and nothing after it.
-  for (const end of ['app_uninstalled', 'tokens_revoked']) {
-    app.event(end, () => {
-      log.error('the Slack app was taken out of the workspace, or its token revoked', { event: end, next: REINSTALL });
+  // These are the last events that an uninstalled app receives.
+  for (const eventType of ['app_uninstalled', 'tokens_revoked']) {
+    app.event(eventType, () => {
+      log.error('the Slack app was taken out of the workspace, or its token revoked', {
+        event: eventType,
+        next: REINSTALL_HINT,
+      });
       return Promise.resolve();
     });
   }
 
   return {
-    handedOver: () => underWay.over(),
+    drain: () => pendingTasks.drain(),
   };
 }
 
-async function permalinkOf(api: SlackApi, { channel, messageTs }: Noted): Promise<string | null> {
+async function fetchPermalink(api: SlackApi, { channel, messageTs }: ShortcutEvent): Promise<string | null> {
   try {
-    return stringOf(await api.call('chat.getPermalink', { channel, message_ts: messageTs }), 'permalink');
+    return getString(await api.call('chat.getPermalink', { channel, message_ts: messageTs }), 'permalink');
   } catch {
-    // A note without a link is still a note: the bot need not be a member where the message stands.
+    // The bot may not be a member of the message's channel. The note is still useful without a link.
     return null;
   }
 }
 
-/** What the app suggests for each parameter of a form that is chosen from. */
-async function choicesOf(
-  surface: Surface,
+/** Fetches the app's suggestions for each form parameter that is shown as a select menu. */
+async function fetchFormChoices(
+  chatApi: ChatApi,
   person: Person,
   command: CommandShape,
 ): Promise<Readonly<Record<string, readonly Choice[]>>> {
-  const asked = (command.form ?? []).filter((name) => {
+  const lookups = (command.form ?? []).filter((name) => {
     const kind = command.params[name]?.type.kind;
     return kind === 'cluster' || kind === 'run' || kind === 'command';
   });
-  const found = await Promise.all(
-    asked.map(async (param) => {
-      const choices = await surface.suggest({ person, command: command.name, param, typed: '' });
+  const entries = await Promise.all(
+    lookups.map(async (param) => {
+      const choices = await chatApi.suggest({ person, command: command.name, param, typed: '' });
       return [param, choices] as const;
     }),
   );
-  return Object.fromEntries(found);
+  return Object.fromEntries(entries);
 }

@@ -1,21 +1,24 @@
-/** The SDK's log lines through ours: static message, its words as a field, secrets scrubbed there. Its debug lines are left out. */
+/**
+ * Forwards the Slack SDK's log output to Lockstep's log, which redacts secrets. Each entry has a static message, with
+ * the SDK's text in the `words` field. The SDK's debug output is dropped.
+ */
 import { LogLevel, type Logger } from '@slack/bolt';
 import type { Log } from '../../ports/system.ts';
 
-const LONGEST = 500;
+const MAX_TEXT_LENGTH = 500;
 
-export function createLogger(log: Log): Logger {
-  const words = (all: readonly unknown[]): { readonly words: string } => ({
-    words: all
-      .map((one) => (one instanceof Error ? one.message : String(one)))
+export function createSdkLogger(log: Log): Logger {
+  const toFields = (args: readonly unknown[]): { readonly words: string } => ({
+    words: args
+      .map((arg) => (arg instanceof Error ? arg.message : String(arg)))
       .join(' ')
-      .slice(0, LONGEST),
+      .slice(0, MAX_TEXT_LENGTH),
   });
   return {
     debug: () => undefined,
-    info: (...all: unknown[]) => log.debug('the Slack SDK says', words(all)),
-    warn: (...all: unknown[]) => log.warn('the Slack SDK warns', words(all)),
-    error: (...all: unknown[]) => log.warn('the Slack SDK reports an error', words(all)),
+    info: (...args: unknown[]) => log.debug('the Slack SDK says', toFields(args)),
+    warn: (...args: unknown[]) => log.warn('the Slack SDK warns', toFields(args)),
+    error: (...args: unknown[]) => log.warn('the Slack SDK reports an error', toFields(args)),
     setLevel: () => undefined,
     getLevel: () => LogLevel.INFO,
     setName: () => undefined,

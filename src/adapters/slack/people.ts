@@ -1,31 +1,36 @@
 /**
- * Who acts: a Slack user with the user groups that clusters.yaml names, and whether Slack Connect brought them from another workspace.
- * Owns the cache of the groups' members; while one question is under way nobody asks a second. A group that was never read has no
- * members: roles fail closed. One that can't be read just now keeps those that it had, for a while. Commands and clicks bring a
- * name along, mentions and messages an id alone: that one's name is asked for once, where the app may.
+ * Resolves a Slack user to a `Person`: the display name, membership in the user groups named in clusters.yaml, and
+ * whether the user is a Slack Connect guest from another workspace.
+ *
+ * Group members are cached, and concurrent lookups share one request. A group that has never been read has no members,
+ * so roles fail closed. If a refresh fails, the cached members stay valid for a limited time. Mentions and messages
+ * include only a user ID, so the name is fetched once if the app has the scope for it.
  */
 import type { Person } from '../../domain/policy/person.ts';
 import type { Clock, Log } from '../../ports/system.ts';
-import { createBounded } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded.ts';
 import type { SlackApi } from './api.ts';
-import { codeOf, failureOf } from './errors.ts';
-import { recordOf, stringOf } from './json.ts';
+import { getErrorCode, toDeliveryFailure } from './errors.ts';
+import { getRecord, getString } from './json.ts';
 
 export interface SlackUser {
   readonly id: string;
   readonly name: string | null;
-  /** The workspace that the account belongs to; null where Slack did not say. */
+  /** ID of the user's workspace, or null if Slack did not provide it. */
   readonly team: string | null;
 }
 
 export interface People {
-  /** Never rejects. */
+  /** Resolves a user, refreshing stale group data first. Never rejects. */
   find(user: SlackUser): Promise<Person>;
-  /** The same from what is known already: for forms, which Slack opens only within 3 s. */
-  known(user: SlackUser): Person;
-  /** Of a person's id; the id itself where Slack does not say, and whatever is none. Never rejects. */
-  nameOf(id: string): Promise<string>;
-  /** Asks for the groups' members, so that something is known. Never rejects. */
+  /** Resolves a user from the cache only. Used for modals, which must be opened within 3 s. */
+  findCached(user: SlackUser): Person;
+  /**
+   * Returns the name for a user ID. Returns the input unchanged if the lookup fails or the input is not a user ID.
+   * Never rejects.
+   */
+  resolveName(id: string): Promise<string>;
+  /** Loads the members of all configured groups into the cache. Never rejects. */
   warm(): Promise<void>;
 }
 
@@ -33,64 +38,70 @@ export interface PeopleOptions {
   readonly api: Pick<SlackApi, 'call'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** `S…`, as named in roles; read at each use, since the configuration may be reloaded. */
+  /** IDs (`S…`) of the user groups named in roles. Read on every use, because the configuration can be reloaded. */
   readonly groups: readonly string[];
-  /** Ids of the workspace and its organisation; empty until Slack said them. */
-  readonly homes: () => readonly string[];
+  /** Returns the IDs of the workspace and its organization. Empty until Slack has provided them. */
+  readonly workspaceIds: () => readonly string[];
 }
 
-const FRESH_MS = 60_000;
-/** `usergroups.users.list` may be asked 20 times a minute: with many groups each is asked less often. */
-const PER_GROUP_MS = 4_000;
-/** How long members count while Slack does not answer for them. */
-const STALE_MS = 10 * 60_000;
-const MOST_NAMES = 2_000;
-/** Between two questions for names without the scope: the app may be installed anew with it. */
-const NO_SCOPE_MS = 60 * 60_000;
-const PERSON = /^[UW][A-Z0-9]+$/;
-const GROUP = /^slack:group:(S[A-Z0-9]+)$/;
+const MIN_CACHE_TTL_MS = 60_000;
+/**
+ * Cache time per configured group. `usergroups.users.list` is limited to 20 calls a minute, so more groups mean less
+ * frequent refreshes.
+ */
+const CACHE_TTL_PER_GROUP_MS = 4_000;
+/** How long cached members remain valid past their refresh time while Slack cannot be queried. */
+const MAX_STALE_MS = 10 * 60_000;
+const MAX_CACHED_NAMES = 2_000;
+/**
+ * Delay before name lookups are retried after a missing scope error. The app may have been reinstalled with the scope
+ * by then.
+ */
+const MISSING_SCOPE_RETRY_MS = 60 * 60_000;
+const USER_ID = /^[UW][A-Z0-9]+$/;
+const GROUP_PRINCIPAL = /^slack:group:(S[A-Z0-9]+)$/;
 
-/** The user groups among principals. */
-export function groupsNamed(principals: readonly string[]): readonly string[] {
-  return [...new Set(principals.flatMap((principal) => GROUP.exec(principal)?.[1] ?? []))];
+/** Extracts the distinct Slack user group IDs from a list of principals. */
+export function extractGroupIds(principals: readonly string[]): readonly string[] {
+  return [...new Set(principals.flatMap((principal) => GROUP_PRINCIPAL.exec(principal)?.[1] ?? []))];
 }
 
-/** Rejects with Slack's error. */
-export async function readGroup(api: Pick<SlackApi, 'call'>, group: string): Promise<ReadonlySet<string>> {
+/** Fetches the member IDs of a user group. Rejects with Slack's error. */
+export async function fetchGroupMembers(api: Pick<SlackApi, 'call'>, group: string): Promise<ReadonlySet<string>> {
   const { users } = await api.call('usergroups.users.list', { usergroup: group });
   return new Set(Array.isArray(users) ? users.filter((user) => typeof user === 'string') : []);
 }
 
-interface Read {
+interface CachedGroup {
   readonly at: number;
   readonly members: ReadonlySet<string>;
 }
 
 export function createPeople(options: PeopleOptions): People {
-  const { api, clock, log, homes } = options;
-  const known = new Map<string, Read>();
-  const asking = new Map<string, Promise<void>>();
-  const names = createBounded<string>(MOST_NAMES);
-  let askNamesFrom = 0;
-  const freshMs = (): number => Math.max(FRESH_MS, options.groups.length * PER_GROUP_MS);
+  const { api, clock, log, workspaceIds } = options;
+  const groupCache = new Map<string, CachedGroup>();
+  const pendingFetches = new Map<string, Promise<void>>();
+  const names = createBoundedMap<string>(MAX_CACHED_NAMES);
+  let nextNameLookupAt = 0;
+  const getCacheTtlMs = (): number => Math.max(MIN_CACHE_TTL_MS, options.groups.length * CACHE_TTL_PER_GROUP_MS);
 
-  async function ask(group: string): Promise<void> {
+  async function loadGroup(group: string): Promise<void> {
     try {
-      const members = await readGroup(api, group);
-      known.set(group, { at: clock.monotonicMs(), members });
+      const members = await fetchGroupMembers(api, group);
+      groupCache.set(group, { at: clock.monotonicMs(), members });
     } catch (error) {
-      log.warn('the members of a Slack user group can not be read', { group, reason: failureOf(error).reason });
+      log.warn('the members of a Slack user group can not be read', { group, reason: toDeliveryFailure(error).reason });
     } finally {
-      asking.delete(group);
+      pendingFetches.delete(group);
     }
   }
 
   async function refresh(group: string): Promise<void> {
-    const read = known.get(group);
-    if (read !== undefined && clock.monotonicMs() - read.at < freshMs()) return;
-    const asked = asking.get(group) ?? ask(group);
-    asking.set(group, asked);
-    await asked;
+    const cached = groupCache.get(group);
+    if (cached !== undefined && clock.monotonicMs() - cached.at < getCacheTtlMs()) return;
+    const pending = pendingFetches.get(group) ?? loadGroup(group);
+    pendingFetches.set(group, pending);
+    await pending;
   }
 
   async function warm(): Promise<void> {
@@ -98,31 +109,38 @@ export function createPeople(options: PeopleOptions): People {
   }
 
   function isMember(group: string, user: string): boolean {
-    const read = known.get(group);
-    return read !== undefined && clock.monotonicMs() - read.at < freshMs() + STALE_MS && read.members.has(user);
+    const cached = groupCache.get(group);
+    return (
+      cached !== undefined &&
+      clock.monotonicMs() - cached.at < getCacheTtlMs() + MAX_STALE_MS &&
+      cached.members.has(user)
+    );
   }
 
-  /** https://docs.slack.dev/reference/methods/users.info: `name` is what commands bring as `user_name`. */
-  async function learnName(id: string): Promise<void> {
-    if (names.has(id) || !PERSON.test(id) || clock.monotonicMs() < askNamesFrom) return;
+  /**
+   * Fetches and caches a user's name. `name` in https://docs.slack.dev/reference/methods/users.info matches the
+   * `user_name` of slash commands.
+   */
+  async function loadName(id: string): Promise<void> {
+    if (names.has(id) || !USER_ID.test(id) || clock.monotonicMs() < nextNameLookupAt) return;
     try {
-      const name = stringOf(recordOf(await api.call('users.info', { user: id }), 'user'), 'name');
+      const name = getString(getRecord(await api.call('users.info', { user: id }), 'user'), 'name');
       if (name !== null) names.set(id, name);
     } catch (error) {
-      if (codeOf(error) === 'missing_scope') askNamesFrom = clock.monotonicMs() + NO_SCOPE_MS;
-      log.debug('the name of a person in Slack can not be read', { user: id, reason: failureOf(error).reason });
+      if (getErrorCode(error) === 'missing_scope') nextNameLookupAt = clock.monotonicMs() + MISSING_SCOPE_RETRY_MS;
+      log.debug('the name of a person in Slack can not be read', { user: id, reason: toDeliveryFailure(error).reason });
     }
   }
 
-  async function nameOf(id: string): Promise<string> {
-    await learnName(id);
+  async function resolveName(id: string): Promise<string> {
+    await loadName(id);
     return names.get(id) ?? id;
   }
 
-  function personOf(user: SlackUser): Person {
+  function toPerson(user: SlackUser): Person {
     if (user.name !== null) names.set(user.id, user.name);
-    const home = homes();
-    const isGuest = user.team !== null && home.length > 0 && !home.includes(user.team);
+    const ownWorkspaceIds = workspaceIds();
+    const isGuest = user.team !== null && ownWorkspaceIds.length > 0 && !ownWorkspaceIds.includes(user.team);
     return {
       platform: 'slack',
       id: user.id,
@@ -134,12 +152,12 @@ export function createPeople(options: PeopleOptions): People {
   }
 
   return {
-    known: personOf,
-    nameOf,
+    findCached: toPerson,
+    resolveName,
     warm,
     async find(user) {
-      await Promise.all([warm(), user.name === null ? learnName(user.id) : null]);
-      return personOf(user);
+      await Promise.all([warm(), user.name === null ? loadName(user.id) : null]);
+      return toPerson(user);
     },
   };
 }

@@ -1,48 +1,58 @@
 /**
- * A post that is tried again because its answer was lost. Slack documents no key against doubles; but the errors of chat.postMessage
- * name `client_msg_id` (https://docs.slack.dev/reference/methods/chat.postMessage#errors), which Slack's own clients send. Where it
- * counts, the message that stands there is returned as it was, and is brought up to date; where it does not, nothing changes.
+ * Avoids duplicates when a post is retried after a lost response. Slack documents no idempotency key, but the errors of
+ * `chat.postMessage` mention `client_msg_id`, which Slack's own clients send
+ * (https://docs.slack.dev/reference/methods/chat.postMessage#errors). If Slack honors the ID, it returns the existing
+ * message, which is then updated. If not, the ID has no effect.
  */
 import { createHash } from 'node:crypto';
 import type { SlackApi } from './api.ts';
-import { codeOf } from './errors.ts';
-import { recordOf, stringOf, type Json } from './json.ts';
-import type { Payload } from './render.ts';
+import { getErrorCode } from './errors.ts';
+import { getRecord, getString, type Json } from './json.ts';
+import type { SlackPayload } from './render.ts';
 
-/** The message of that id was deleted, or its channel: the id stands for nothing that could be returned. */
-const SPENT: readonly (string | null)[] = ['duplicate_message_not_found', 'duplicate_channel_not_found'];
+/** Error codes that mean the message with this `client_msg_id`, or its channel, has been deleted. */
+const ORIGINAL_DELETED_CODES: readonly (string | null)[] = [
+  'duplicate_message_not_found',
+  'duplicate_channel_not_found',
+];
 
-/** `nonce` is the same for each try of one message, and for no other message ever. Rejects with Slack's errors. */
+/**
+ * Posts a message at most once, where Slack supports it. `nonce` must be unique to the message and the same for every
+ * retry. Rejects with Slack's errors.
+ */
 export async function postOnce(
   api: Pick<SlackApi, 'call'>,
-  place: Json,
-  { text, blocks }: Payload,
+  destination: Json,
+  { text, blocks }: SlackPayload,
   nonce: string,
 ): Promise<Json> {
-  const says = digestOf(JSON.stringify([text, blocks])).slice(0, 16);
-  const metadata = { event_type: 'lockstep_card', event_payload: { nonce, says } };
-  const body = { ...place, text, blocks, metadata, unfurl_links: false, unfurl_media: false };
+  const contentHash = sha256Hex(JSON.stringify([text, blocks])).slice(0, 16);
+  const metadata = { event_type: 'lockstep_card', event_payload: { nonce, says: contentHash } };
+  const body = { ...destination, text, blocks, metadata, unfurl_links: false, unfurl_media: false };
   try {
-    const answer = await api.call('chat.postMessage', { ...body, client_msg_id: uuidOf(nonce) });
-    const there = stringOf(recordOf(recordOf(recordOf(answer, 'message'), 'metadata'), 'event_payload'), 'says');
-    if (there !== null && there !== says) {
-      const { channel, ts } = answer;
+    const response = await api.call('chat.postMessage', { ...body, client_msg_id: deriveUuid(nonce) });
+    const existingHash = getString(
+      getRecord(getRecord(getRecord(response, 'message'), 'metadata'), 'event_payload'),
+      'says',
+    );
+    if (existingHash !== null && existingHash !== contentHash) {
+      const { channel, ts } = response;
       await api.call('chat.update', { channel, ts, text, blocks, metadata });
     }
-    return answer;
+    return response;
   } catch (error) {
-    if (!SPENT.includes(codeOf(error))) throw error;
+    if (!ORIGINAL_DELETED_CODES.includes(getErrorCode(error))) throw error;
     return api.call('chat.postMessage', body);
   }
 }
 
-function digestOf(text: string): string {
+function sha256Hex(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Version 8 of RFC 9562: bits of one's own choice. */
-function uuidOf(nonce: string): string {
-  const hex = digestOf(nonce);
+/** Derives a UUID from the nonce, using the custom format (version 8) of RFC 9562. */
+function deriveUuid(nonce: string): string {
+  const hex = sha256Hex(nonce);
   return [hex.slice(0, 8), hex.slice(8, 12), `8${hex.slice(13, 16)}`, `a${hex.slice(17, 20)}`, hex.slice(20, 32)].join(
     '-',
   );

@@ -1,26 +1,26 @@
 /**
- * What Slack refuses, by its own words → what becomes of the message, what to do, and which other way there is. Data alone. The codes
- * are those of the "Errors" tables of the methods that Lockstep calls, https://docs.slack.dev/reference/methods (August 2026). A code
- * that does not stand here is never final.
+ * Maps Slack's error codes to a delivery outcome, an explanation and an optional fallback. The codes come from the
+ * "Errors" tables of the methods that Lockstep calls, https://docs.slack.dev/reference/methods (August 2026). An
+ * unlisted code is retried.
  */
-import { tableOf, type Refusal, type Row } from '../chat-common/refusals.ts';
-import { SLACK_REFUSALS } from '../../messages/slack/refusals.ts';
+import { buildErrorTable, type ErrorRule, type ErrorRow } from '../chat-common/refusals.ts';
+import { SLACK_API_ERRORS } from '../../messages/slack/refusals.ts';
 
 /**
- * `answer`: the bot may not write there, the command itself can still be answered. `channel`: only the thread takes nothing.
- * `smaller`: the form of the card is refused.
+ * Fallback for a rejected message. `answer`: the bot cannot post in the channel, but can reply to the command.
+ * `channel`: only the thread is unusable. `smaller`: the card's blocks were rejected.
  */
-export type WayRound = 'answer' | 'channel' | 'smaller';
+export type FallbackKind = 'answer' | 'channel' | 'smaller';
 
-const ROWS: readonly Row<string, WayRound, string>[] = [
+const ERROR_ROWS: readonly ErrorRow<string, FallbackKind, string>[] = [
   {
     kind: 'retry',
-    says: SLACK_REFUSALS.pause,
+    formatReason: SLACK_API_ERRORS.rateLimited,
     codes: ['ratelimited', 'rate_limited', 'message_limit_exceeded'],
   },
   {
     kind: 'retry',
-    says: SLACK_REFUSALS.notThisTime,
+    formatReason: SLACK_API_ERRORS.temporaryError,
     codes: [
       'internal_error',
       'fatal_error',
@@ -35,38 +35,38 @@ const ROWS: readonly Row<string, WayRound, string>[] = [
   },
   {
     kind: 'retry',
-    says: SLACK_REFUSALS.moving,
+    formatReason: SLACK_API_ERRORS.migrating,
     codes: ['team_added_to_org', 'org_login_required', 'external_channel_migrating'],
   },
 
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.badToken,
+    formatReason: SLACK_API_ERRORS.badToken,
     codes: ['invalid_auth', 'not_authed', 'token_expired'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.revoked,
+    formatReason: SLACK_API_ERRORS.revoked,
     codes: ['token_revoked', 'account_inactive'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.otherToken,
+    formatReason: SLACK_API_ERRORS.wrongTokenType,
     codes: ['not_allowed_token_type', 'is_bot', 'metadata_must_be_sent_from_app'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.noScope,
+    formatReason: SLACK_API_ERRORS.noScope,
     codes: ['missing_scope', 'no_permission', 'access_denied'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.addressRefused,
+    formatReason: SLACK_API_ERRORS.addressRefused,
     codes: ['accesslimited'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.notApproved,
+    formatReason: SLACK_API_ERRORS.notApproved,
     codes: [
       'enterprise_is_restricted',
       'team_access_not_granted',
@@ -77,109 +77,109 @@ const ROWS: readonly Row<string, WayRound, string>[] = [
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.twoFactor,
+    formatReason: SLACK_API_ERRORS.twoFactor,
     codes: ['two_factor_setup_required'],
   },
 
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.noChannel,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.noChannel,
     codes: ['channel_not_found', 'invalid_channel', 'channel_is_limited_access'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.notInChannel,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.notInChannel,
     codes: ['not_in_channel'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.archived,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.archived,
     codes: ['is_archived', 'is_inactive'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.restricted,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.restricted,
     codes: ['restricted_action', 'ekm_access_denied'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.readOnly,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.readOnly,
     codes: ['restricted_action_read_only_channel'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.repliesOnly,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.repliesOnly,
     codes: ['restricted_action_thread_only_channel'],
   },
   {
     kind: 'blocked',
-    round: 'answer',
-    says: SLACK_REFUSALS.personAbsent,
+    fallback: 'answer',
+    formatReason: SLACK_API_ERRORS.userNotInChannel,
     codes: ['user_not_in_channel'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.messagesTabOff,
+    formatReason: SLACK_API_ERRORS.messagesTabOff,
     codes: ['messages_tab_disabled'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.personHidden,
+    formatReason: SLACK_API_ERRORS.userUnavailable,
     codes: ['user_not_found', 'user_disabled', 'user_not_visible', 'invalid_user_combination'],
   },
   {
     kind: 'blocked',
-    round: 'channel',
-    says: SLACK_REFUSALS.noThreads,
+    fallback: 'channel',
+    formatReason: SLACK_API_ERRORS.noThreads,
     codes: ['restricted_action_non_threadable_channel'],
   },
   {
     kind: 'blocked',
-    round: 'channel',
-    says: SLACK_REFUSALS.threadLocked,
+    fallback: 'channel',
+    formatReason: SLACK_API_ERRORS.threadLocked,
     codes: ['restricted_action_thread_locked'],
   },
   {
     kind: 'gone',
-    round: 'channel',
-    says: SLACK_REFUSALS.rootDeleted,
+    fallback: 'channel',
+    formatReason: SLACK_API_ERRORS.parentDeleted,
     codes: ['thread_not_found', 'invalid_thread_ts'],
   },
-  { kind: 'gone', round: 'channel', says: SLACK_REFUSALS.noReplies, codes: ['cannot_reply_to_message'] },
+  { kind: 'gone', fallback: 'channel', formatReason: SLACK_API_ERRORS.noReplies, codes: ['cannot_reply_to_message'] },
 
-  { kind: 'gone', round: 'channel', says: SLACK_REFUSALS.deleted, codes: ['message_not_found'] },
+  { kind: 'gone', fallback: 'channel', formatReason: SLACK_API_ERRORS.deleted, codes: ['message_not_found'] },
   {
     kind: 'gone',
-    says: SLACK_REFUSALS.notOurs,
+    formatReason: SLACK_API_ERRORS.notEditable,
     codes: ['cant_update_message', 'block_mismatch'],
   },
   {
     kind: 'gone',
-    says: SLACK_REFUSALS.tooOldToEdit,
+    formatReason: SLACK_API_ERRORS.tooOldToEdit,
     codes: ['edit_window_closed'],
   },
 
   {
     kind: 'blocked',
-    round: 'smaller',
-    says: SLACK_REFUSALS.badForm,
+    fallback: 'smaller',
+    formatReason: SLACK_API_ERRORS.invalidFormat,
     codes: ['invalid_blocks', 'invalid_blocks_format', 'invalid_attachments', 'no_text'],
   },
   {
     kind: 'blocked',
-    round: 'smaller',
-    says: SLACK_REFUSALS.tooLong,
+    fallback: 'smaller',
+    formatReason: SLACK_API_ERRORS.tooLong,
     codes: ['msg_blocks_too_long', 'msg_too_long', 'attachment_payload_limit_exceeded', 'view_too_large'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.notUnderstood,
+    formatReason: SLACK_API_ERRORS.invalidRequest,
     codes: [
       'as_user_not_supported',
       'deprecated_endpoint',
@@ -209,7 +209,7 @@ const ROWS: readonly Row<string, WayRound, string>[] = [
 
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.filesRefused,
+    formatReason: SLACK_API_ERRORS.filesRefused,
     codes: [
       'blocked_file_type',
       'file_type_not_allowed',
@@ -226,7 +226,7 @@ const ROWS: readonly Row<string, WayRound, string>[] = [
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.fileTooLarge,
+    formatReason: SLACK_API_ERRORS.fileTooLarge,
     codes: [
       'file_upload_size_restricted',
       'snippet_too_large',
@@ -236,31 +236,31 @@ const ROWS: readonly Row<string, WayRound, string>[] = [
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.noRoom,
+    formatReason: SLACK_API_ERRORS.storageFull,
     codes: ['storage_limit_reached'],
   },
   {
     kind: 'gone',
-    says: SLACK_REFUSALS.fileDeleted,
+    formatReason: SLACK_API_ERRORS.fileDeleted,
     codes: ['file_not_found', 'file_deleted', 'file_is_deleted', 'missing_file_data'],
   },
 
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.noGroup,
+    formatReason: SLACK_API_ERRORS.noGroup,
     codes: ['no_such_subteam'],
   },
   {
     kind: 'blocked',
-    says: SLACK_REFUSALS.paidPlan,
+    formatReason: SLACK_API_ERRORS.paidPlan,
     codes: ['plan_upgrade_required'],
   },
-  { kind: 'blocked', says: SLACK_REFUSALS.homeTabOff, codes: ['not_enabled'] },
+  { kind: 'blocked', formatReason: SLACK_API_ERRORS.homeTabOff, codes: ['not_enabled'] },
   {
     kind: 'gone',
-    says: SLACK_REFUSALS.formTooLate,
+    formatReason: SLACK_API_ERRORS.dialogExpired,
     codes: ['expired_trigger_id', 'exchanged_trigger_id', 'invalid_trigger_id'],
   },
 ];
 
-export const REFUSALS: ReadonlyMap<string, Refusal<WayRound, string>> = tableOf(ROWS);
+export const ERROR_RULES: ReadonlyMap<string, ErrorRule<FallbackKind, string>> = buildErrorTable(ERROR_ROWS);

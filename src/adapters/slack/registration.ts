@@ -1,41 +1,45 @@
 /**
- * The definition of the Slack app: its command, its shortcut, events and exactly the scopes that are used, in both modes. The files
- * in `deploy/` say the same and are tested against it. Keys as in https://docs.slack.dev/reference/app-manifest.
+ * Defines the Slack app manifest for Socket Mode and HTTP: the slash command, shortcut, events and only the scopes that
+ * Lockstep uses. Tests check that the manifests in `deploy/` match. Format:
+ * https://docs.slack.dev/reference/app-manifest.
  */
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Json } from './json.ts';
 import { SLACK_APP } from '../../messages/slack/app.ts';
 
-export const COMMAND = '/lxd';
-export const SHORTCUT = 'lockstep-add-to-timeline';
+export const SLASH_COMMAND = '/lxd';
+export const SHORTCUT_CALLBACK_ID = 'lockstep-add-to-timeline';
 const SHORTCUT_NAME = SLACK_APP.shortcut();
 export const EVENTS_PATH = '/slack/events';
 
-export interface Scope {
+export interface OAuthScope {
   readonly name: string;
-  /** What stops working without it; null when nothing works. */
+  /**
+   * Describes the feature that is unavailable without this scope. Null if Lockstep cannot work at all without the
+   * scope.
+   */
   readonly without: string | null;
-  /** Something that an app which was made without it does not miss: no check asks for it. */
-  readonly isExtra?: true;
+  /** Marks an optional scope that `doctor` does not report as missing. */
+  readonly isOptional?: true;
 }
 
 /**
- * No history scope: a shortcut and a mention hand the message over. `channels:read` is for public channels, `groups:read` for private
- * ones: https://docs.slack.dev/reference/methods/conversations.info
+ * The bot token scopes. No history scope is needed, because shortcuts and mentions include the message. `channels:read`
+ * covers public channels and `groups:read` private ones: https://docs.slack.dev/reference/methods/conversations.info
  */
-export const SCOPES: readonly Scope[] = [
+export const SCOPES: readonly OAuthScope[] = [
   { name: 'commands', without: null },
   { name: 'chat:write', without: null },
   { name: 'app_mentions:read', without: SLACK_APP.withoutMentions() },
   { name: 'usergroups:read', without: SLACK_APP.withoutGroups() },
-  { name: 'users:read', without: SLACK_APP.withoutUsers(), isExtra: true },
+  { name: 'users:read', without: SLACK_APP.withoutUsers(), isOptional: true },
   { name: 'files:write', without: SLACK_APP.withoutFiles() },
   { name: 'channels:read', without: SLACK_APP.withoutPublicChannels() },
   { name: 'groups:read', without: SLACK_APP.withoutPrivateChannels() },
 ];
 
-export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | 'http'): Json {
-  // The address of the installation is the one thing that only its owner knows.
+export function buildManifest(commands: readonly CommandShape[], mode: 'socket' | 'http'): Json {
+  // The URL is a placeholder that the operator must replace with the address of their installation.
   const url = mode === 'http' ? { url: `https://lockstep.example.net${EVENTS_PATH}` } : {};
   const requestUrl = mode === 'http' ? { request_url: `https://lockstep.example.net${EVENTS_PATH}` } : {};
   return {
@@ -49,10 +53,10 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
       bot_user: { display_name: 'lockstep', always_online: true },
       slash_commands: [
         {
-          command: COMMAND,
+          command: SLASH_COMMAND,
           ...url,
           description: SLACK_APP.commandDescription(),
-          usage_hint: hintOf(commands),
+          usage_hint: formatUsageHint(commands),
           should_escape: false,
         },
       ],
@@ -60,7 +64,7 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
         {
           name: SHORTCUT_NAME,
           type: 'message',
-          callback_id: SHORTCUT,
+          callback_id: SHORTCUT_CALLBACK_ID,
           description: SLACK_APP.shortcutDescription(),
         },
       ],
@@ -79,8 +83,8 @@ export function manifestOf(commands: readonly CommandShape[], mode: 'socket' | '
   };
 }
 
-/** A hint is a line, not the help: the commands that people begin with, in the order of the definition. */
-function hintOf(commands: readonly CommandShape[]): string {
+/** Builds the one-line usage hint from the first six commands in definition order, plus `help`. */
+function formatUsageHint(commands: readonly CommandShape[]): string {
   const names = commands.map(({ name }) => name);
   const shown = names.slice(0, 6);
   return `${shown.join(' | ')}${names.includes('help') && !shown.includes('help') ? ' | help' : ''}`;

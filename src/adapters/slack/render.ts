@@ -1,81 +1,95 @@
 /**
- * Message → what Slack takes: `text` (always: notification, screen reader) and blocks, buttons last. Pure. The tone is a sign in the
- * heading, since coloured attachments are folded away by clients; what was cut is said in the last line, with the command that shows
- * the whole.
+ * Renders a message as a Slack payload: `text` for notifications and screen readers, and blocks with the buttons last.
+ * The tone is shown as an icon in the heading, because Slack clients collapse colored attachments. If content is cut to
+ * meet a limit, a final note says what is missing and which command shows it.
  */
 import type { Message, Tone } from '../../chat/message.ts';
-import type { Data } from '../../domain/json-output.ts';
-import { fencedText } from '../chat-common/fenced.ts';
-import { signed } from '../chat-common/first-line.ts';
+import type { JsonOutput } from '../../domain/json-output.ts';
+import { formatFencedPart } from '../chat-common/fenced.ts';
+import { withToneIcon } from '../chat-common/first-line.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
-import { clamp, type Part } from './clamp.ts';
-import { cutEscaped, escapeText, monoText, plainText } from './escape.ts';
+import { clampParts, type MessagePart } from './clamp.ts';
+import { truncateEscaped, escapeText, formatInlineCode, toPlainText } from './escape.ts';
 import type { Json } from './json.ts';
-import { MESSAGE } from './limits.ts';
+import { MESSAGE_LIMITS } from './limits.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
-export interface Payload {
+export interface SlackPayload {
   readonly text: string;
   readonly blocks: readonly Json[];
 }
 
-/** What the line about the rest may cost. */
-const REST_COST = 500;
+/** JSON characters reserved for the note that lists omitted content. */
+const OMISSION_NOTICE_LENGTH = 500;
 
-/** `budget` in characters of JSON and `most` blocks: a view takes more than a message. */
+/**
+ * Renders a message within `budget` characters of JSON and `maxBlocks` blocks. The defaults are the limits for a
+ * message; a view allows more.
+ */
 export function renderMessage(
   message: Message,
-  data: Data | null = null,
-  budget: number = MESSAGE.together,
-  most: number = MESSAGE.blocks,
-): Payload {
+  data: JsonOutput | null = null,
+  budget: number = MESSAGE_LIMITS.totalJson,
+  maxBlocks: number = MESSAGE_LIMITS.blocks,
+): SlackPayload {
   const buttons = renderButtons(message.actions);
   const rendered = message.blocks.map((block, index) =>
-    index === 0 && block.kind === 'heading' ? headOf(message.tone, block.text) : renderBlock(block),
+    index === 0 && block.kind === 'heading' ? renderHeader(message.tone, block.text) : renderBlock(block),
   );
   const parts = rendered.flatMap((each) => each.parts);
-  const all: readonly Part[] = parts.length > 0 ? parts : [{ kind: 'text', text: summaryOf(message) }];
-  const room = budget - JSON.stringify(buttons.blocks).length - REST_COST;
-  const { parts: kept, fell } = clamp(all, room, most - 1 - buttons.blocks.length);
+  const all: readonly MessagePart[] = parts.length > 0 ? parts : [{ kind: 'text', text: formatSummary(message) }];
+  const available = budget - JSON.stringify(buttons.blocks).length - OMISSION_NOTICE_LENGTH;
+  const { parts: kept, omitted } = clampParts(all, available, maxBlocks - 1 - buttons.blocks.length);
   const folded = rendered.flatMap((each) => each.folded);
   const hidden = folded.length > 2 ? [`${folded.length} folded texts`] : folded;
-  const missing = [...hidden, ...fell, ...buttons.fell];
-  const rest = missing.length === 0 ? [] : [contextOf(restLine(missing, data))];
-  return { text: summaryOf(message), blocks: [...kept.map(blockOf), ...rest, ...buttons.blocks] };
+  const missing = [...hidden, ...omitted, ...buttons.omitted];
+  const noticeBlock = missing.length === 0 ? [] : [buildContextBlock(formatOmissionNotice(missing, data))];
+  return { text: formatSummary(message), blocks: [...kept.map(toBlock), ...noticeBlock, ...buttons.blocks] };
 }
 
-/** For a message that Slack refused as blocks: its one line, and the buttons. */
-export function renderBare(message: Message, data: Data | null): Payload {
-  const line = summaryOf(message);
-  const rest = contextOf(restLine([SLACK_DELIVERY.allButThis()], data));
+/** Renders only the summary line and the buttons, for a message whose blocks Slack rejected. */
+export function renderSummaryOnly(message: Message, data: JsonOutput | null): SlackPayload {
+  const line = formatSummary(message);
+  const noticeBlock = buildContextBlock(formatOmissionNotice([SLACK_DELIVERY.allButThis()], data));
   const { blocks } = renderButtons(message.actions);
-  return { text: line, blocks: [sectionOf(cutEscaped(line, MESSAGE.sectionText)), rest, ...blocks] };
+  return {
+    text: line,
+    blocks: [buildSectionBlock(truncateEscaped(line, MESSAGE_LIMITS.sectionText)), noticeBlock, ...blocks],
+  };
 }
 
-function summaryOf(message: Message): string {
-  const words = escapeText(message.summary);
-  return cutEscaped(signed(message.tone, words.trim() === '' ? 'Lockstep' : words), MESSAGE.text - 500);
+function formatSummary(message: Message): string {
+  const line = escapeText(message.summary);
+  return truncateEscaped(withToneIcon(message.tone, line.trim() === '' ? 'Lockstep' : line), MESSAGE_LIMITS.text - 500);
 }
 
-function headOf(tone: Tone, text: string): { readonly parts: readonly Part[]; readonly folded: readonly string[] } {
-  const words = plainText(text, MESSAGE.header - 3);
-  const head: Part = { kind: 'header', text: signed(tone, words) };
-  // A heading that does not fit stands below once more, whole.
-  const isCut = words.endsWith('…') && !text.endsWith('…');
-  return { parts: isCut ? [head, { kind: 'text', text: escapeText(text) }] : [head], folded: [] };
+function renderHeader(
+  tone: Tone,
+  text: string,
+): { readonly parts: readonly MessagePart[]; readonly folded: readonly string[] } {
+  const line = toPlainText(text, MESSAGE_LIMITS.header - 3);
+  const header: MessagePart = { kind: 'header', text: withToneIcon(tone, line) };
+  // If the heading is truncated, repeat it in full below.
+  const isTruncated = line.endsWith('…') && !text.endsWith('…');
+  return { parts: isTruncated ? [header, { kind: 'text', text: escapeText(text) }] : [header], folded: [] };
 }
 
-function restLine(missing: readonly string[], data: Data | null): string {
+function formatOmissionNotice(missing: readonly string[], data: JsonOutput | null): string {
   const shown = missing.slice(0, 4);
-  const words = cutEscaped(SLACK_DELIVERY.notShown(shown, missing.length - shown.length), REST_COST - 150);
-  const command = wholeCommand(data);
-  return command === null ? SLACK_DELIVERY.wholeInConsole(words) : SLACK_DELIVERY.wholeBy(words, monoText(command));
+  const line = truncateEscaped(
+    SLACK_DELIVERY.notShown(shown, missing.length - shown.length),
+    OMISSION_NOTICE_LENGTH - 150,
+  );
+  const command = getFullOutputCommand(data);
+  return command === null
+    ? SLACK_DELIVERY.fullOutputInConsole(line)
+    : SLACK_DELIVERY.fullOutputCommand(line, formatInlineCode(command));
 }
 
-/** What shows the whole of such a card. */
-function wholeCommand(data: Data | null): string | null {
+/** Returns the command that shows the full content of a card, or null if there is none. */
+function getFullOutputCommand(data: JsonOutput | null): string | null {
   if (data === null) return null;
   if ((data.kind === 'plan' || data.kind === 'run') && data.run !== null) return `/lxd runs ${data.run} --text`;
   if (data.kind === 'status') return `/lxd explain ${data.cluster}`;
@@ -83,16 +97,16 @@ function wholeCommand(data: Data | null): string | null {
   return null;
 }
 
-function blockOf(part: Part): Json {
+function toBlock(part: MessagePart): Json {
   switch (part.kind) {
     case 'header':
       return { type: 'header', text: { type: 'plain_text', text: part.text, emoji: false } };
     case 'text':
-      return sectionOf(part.text);
+      return buildSectionBlock(part.text);
     case 'note':
-      return contextOf(part.text);
+      return buildContextBlock(part.text);
     case 'fenced':
-      return sectionOf(fencedText(part));
+      return buildSectionBlock(formatFencedPart(part));
     case 'divider':
       return { type: 'divider' };
     default:
@@ -100,15 +114,15 @@ function blockOf(part: Part): Json {
   }
 }
 
-function sectionOf(text: string): Json {
+function buildSectionBlock(text: string): Json {
   return { type: 'section', text: mrkdwn(text) };
 }
 
-function contextOf(text: string): Json {
+function buildContextBlock(text: string): Json {
   return { type: 'context', elements: [mrkdwn(text)] };
 }
 
-/** `verbatim`: nothing in the text is made into a link or a mention by itself. */
+/** Builds a `mrkdwn` text object. `verbatim` stops Slack from automatically creating links and mentions. */
 function mrkdwn(text: string): Json {
   return { type: 'mrkdwn', text, verbatim: true };
 }

@@ -1,55 +1,61 @@
 /**
- * Who asked lately, and the `response_url`s of their commands and clicks: a way to answer where the bot itself may not write. Five
- * uses, 30 minutes (https://docs.slack.dev/interactivity/handling-user-interaction#message_responses). Owns their counting; in memory
- * alone.
+ * Remembers in memory the `response_url`s of recent commands and button clicks, so that Lockstep can reply in channels
+ * where the bot cannot post. Each URL is valid for five uses within 30 minutes
+ * (https://docs.slack.dev/interactivity/handling-user-interaction#message_responses).
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { RESPONSE_URL } from './limits.ts';
+import { RESPONSE_URL_LIMITS } from './limits.ts';
 
-interface Reply {
+interface ResponseUrl {
   readonly channel: string;
   readonly user: string;
   readonly url: string;
 }
 
-interface Asked {
+interface Requester {
   readonly user: string;
-  /** Null when it is used up: the person can still be written to directly. */
+  /** Null if the URL has expired or is used up. The user can still be sent a direct message. */
   readonly url: string | null;
 }
 
 export interface Replies {
-  remember(reply: Reply): void;
-  /** Uses one up. With a user, a reply that only this person sees; without one, whoever wrote last in that channel. */
-  take(channel: string, user: string | null): Asked | null;
-  /** What `work` says answers a click. */
+  remember(reply: ResponseUrl): void;
+  /**
+   * Consumes one use of the most recent usable URL in the channel: the given user's, or any user's if `user` is null.
+   */
+  take(channel: string, user: string | null): Requester | null;
+  /** Runs `work` in a context that marks its messages as replies to a button click. */
   afterClick<T>(work: () => Promise<T>): Promise<T>;
   isAfterClick(): boolean;
 }
 
-const MOST_KEPT = 500;
+const MAX_TRACKED_URLS = 500;
 
-interface Kept extends Reply {
-  readonly since: number;
-  left: number;
+interface TrackedUrl extends ResponseUrl {
+  readonly receivedAt: number;
+  usesLeft: number;
 }
 
 export function createReplies(nowMs: () => number): Replies {
-  let kept: readonly Kept[] = [];
-  const clicked = new AsyncLocalStorage<true>();
+  let tracked: readonly TrackedUrl[] = [];
+  const clickContext = new AsyncLocalStorage<true>();
   return {
-    afterClick: (work) => clicked.run(true, work),
-    isAfterClick: () => clicked.getStore() === true,
+    afterClick: (work) => clickContext.run(true, work),
+    isAfterClick: () => clickContext.getStore() === true,
     remember(reply) {
-      if (kept.some(({ url }) => url === reply.url)) return;
-      kept = [...kept.slice(1 - MOST_KEPT), { ...reply, since: nowMs(), left: RESPONSE_URL.uses }];
+      if (tracked.some(({ url }) => url === reply.url)) return;
+      tracked = [
+        ...tracked.slice(1 - MAX_TRACKED_URLS),
+        { ...reply, receivedAt: nowMs(), usesLeft: RESPONSE_URL_LIMITS.uses },
+      ];
     },
     take(channel, user) {
-      const oldest = nowMs() - RESPONSE_URL.lifeMs;
-      const here = kept.filter((each) => each.channel === channel && (user === null || each.user === user));
-      const usable = here.findLast(({ since, left }) => since > oldest && left > 0);
-      if (usable === undefined) return here.length === 0 ? null : { user: here.at(-1)?.user ?? '', url: null };
-      usable.left -= 1;
+      const cutoff = nowMs() - RESPONSE_URL_LIMITS.ttlMs;
+      const candidates = tracked.filter((each) => each.channel === channel && (user === null || each.user === user));
+      const usable = candidates.findLast(({ receivedAt, usesLeft }) => receivedAt > cutoff && usesLeft > 0);
+      if (usable === undefined)
+        return candidates.length === 0 ? null : { user: candidates.at(-1)?.user ?? '', url: null };
+      usable.usesLeft -= 1;
       return { user: usable.user, url: usable.url };
     },
   };

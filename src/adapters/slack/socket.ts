@@ -1,21 +1,23 @@
 /**
- * Socket Mode: one socket after another (https://docs.slack.dev/apis/events-api/using-socket-mode). Slack replaces each of them every
- * few hours, and says so before. Owns that the next one is open before the last one is closed, since a command that meets no socket
- * fails for its person; and what Slack says of the app's other sockets. The SDK closes a socket as soon as its end is announced, and
- * then waits 5 s for an answer that does not come: it is not shown those announcements.
+ * Socket Mode connection with gapless socket rotation (https://docs.slack.dev/apis/events-api/using-socket-mode). Slack
+ * replaces each socket every few hours and announces this in advance. The new socket is opened before the old one is
+ * closed, because a command fails if no socket is open.
+ *
+ * The announcements are hidden from the SDK, which would close the socket immediately and then wait 5 s for a reply
+ * that never comes. This module also counts the connections that other programs have open for the app.
  */
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
 import type { SocketModeClient } from '@slack/socket-mode';
 import type { Log, Timers } from '../../ports/system.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
-import { stringOf } from './json.ts';
+import { getString } from './json.ts';
 import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
-/** One way to receive. */
-export interface Link {
-  /** Resolves once it is there; what was open before is closed then. */
+/** A transport over which Slack delivers events: Socket Mode or HTTP. */
+export interface EventLink {
+  /** Opens a connection and resolves once it is established. Any previous connection is then closed. */
   open(): Promise<unknown>;
-  /** Resolves when another connection is needed: with Slack's reason where it refuses this one. */
+  /** Resolves when a new connection is needed, with the reason if Slack rejected the current one. */
   ended(): Promise<string | null>;
   close(): Promise<void>;
 }
@@ -28,115 +30,125 @@ export interface SocketOptions {
   readonly log: Log;
 }
 
-export interface SocketLink extends Link {
-  /** Sockets of other programs that Slack gives this app's commands to, as it said last. */
-  others(): number;
+export interface SocketLink extends EventLink {
+  /** Returns the number of sockets that other programs have open for this app, as last reported by Slack. */
+  otherConnections(): number;
 }
 
-/** `connect` replaces its internal `ws_message` listeners, so `package.json` pins the version that Bolt would leave open. */
+/**
+ * `connect` replaces this client's internal `ws_message` listeners, so `package.json` pins the exact
+ * `@slack/socket-mode` version instead of accepting Bolt's range.
+ */
 type Client = SocketModeClient;
 
-/** What Slack says before it ends a socket, where that is no ordinary replacement. */
-const REFUSED: Readonly<Record<string, string>> = {
+/** Explanations for the `disconnect` reasons that are not a routine socket rotation. */
+const DISCONNECT_REASONS: Readonly<Record<string, string>> = {
   link_disabled: SLACK_CONNECTION.socketModeOff(),
   too_many_websockets: SLACK_CONNECTION.tooManySockets(),
 };
-const OPEN_LIMIT_MS = 20_000;
-const CLOSE_MS = 500;
+const OPEN_TIMEOUT_MS = 20_000;
+const CLOSE_TIMEOUT_MS = 500;
 
-/** With Slack's reason in our words. */
-export class SocketRefused extends Error {}
+/** A Socket Mode connection was rejected or timed out. The message is suitable for users. */
+export class SocketRejectedError extends Error {}
 
 export function createSocketLink(options: SocketOptions, app: () => App): SocketLink {
   const { timers, log } = options;
-  const open = new Set<Client>();
-  let others = 0;
+  const openClients = new Set<Client>();
+  let otherCount = 0;
   let current: Promise<string | null> = Promise.resolve(null);
 
-  function hear(frame: unknown): void {
+  function handleHello(frame: unknown): void {
     const count = isRecord(frame) ? frame['num_connections'] : null;
     if (typeof count !== 'number') return;
-    // Its own is counted, and those that are about to be closed.
-    others = Math.max(0, count - open.size);
-    if (others > 0)
-      log.warn('other programs take commands of this Slack app too; each needs an app of its own', { others });
+    // Slack's count includes this process's sockets, even those that are about to be closed.
+    otherCount = Math.max(0, count - openClients.size);
+    if (otherCount > 0)
+      log.warn('other programs take commands of this Slack app too; each needs an app of its own', {
+        others: otherCount,
+      });
   }
 
-  /** Resolves with its end. */
+  /** Opens a socket. The returned `end` promise resolves when that socket must be replaced. */
   async function connect(): Promise<{ readonly end: Promise<string | null> }> {
     const { appToken, logger, clientOptions } = options;
     const installerOptions = { clientOptions };
     const receiver = new SocketModeReceiver({ appToken, logger, installerOptions, autoReconnectEnabled: false });
     receiver.init(app());
     const { client } = receiver;
-    let announce: (why: string | null) => void = () => undefined;
-    let refused: string | null = null;
+    let resolveEnd: (reason: string | null) => void = () => undefined;
+    let rejection: string | null = null;
     const end = new Promise<string | null>((resolve) => {
-      announce = resolve;
+      resolveEnd = resolve;
     });
     const handlers = client.listeners('ws_message');
     client.removeAllListeners('ws_message');
     client.on('ws_message', (data: unknown, isBinary: unknown) => {
-      const frame = frameOf(data);
-      const type = stringOf(frame, 'type');
-      if (type === 'hello') hear(frame);
+      const frame = parseFrame(data);
+      const type = getString(frame, 'type');
+      if (type === 'hello') handleHello(frame);
       if (type !== 'disconnect') {
         for (const handle of handlers) handle(data, isBinary);
         return;
       }
-      refused = REFUSED[stringOf(frame, 'reason') ?? ''] ?? null;
-      announce(refused);
+      rejection = DISCONNECT_REASONS[getString(frame, 'reason') ?? ''] ?? null;
+      resolveEnd(rejection);
     });
     client.on('disconnected', () => {
-      open.delete(client);
-      announce(refused);
+      openClients.delete(client);
+      resolveEnd(rejection);
     });
-    open.add(client);
+    openClients.add(client);
     try {
-      await within(OPEN_LIMIT_MS, client.start());
+      await openWithTimeout(OPEN_TIMEOUT_MS, client.start());
     } catch (error) {
-      forget(client);
-      throw refused === null ? error : new SocketRefused(refused);
+      closeInBackground(client);
+      throw rejection === null ? error : new SocketRejectedError(rejection);
     }
     return { end };
   }
 
-  async function within(ms: number, opening: Promise<unknown>): Promise<void> {
-    const enough = new AbortController();
-    const outcome = await Promise.race([opening, timers.sleep(ms, enough.signal)]).finally(() => enough.abort());
+  async function openWithTimeout(ms: number, opening: Promise<unknown>): Promise<void> {
+    const cancelTimeout = new AbortController();
+    const outcome = await Promise.race([opening, timers.sleep(ms, cancelTimeout.signal)]).finally(() =>
+      cancelTimeout.abort(),
+    );
     if (outcome !== 'elapsed') return;
     opening.catch(() => undefined);
-    throw new SocketRefused(SLACK_CONNECTION.noSocket(ms / 1000));
+    throw new SocketRejectedError(SLACK_CONNECTION.noSocket(ms / 1000));
   }
 
-  /** Slack answers the closing and leaves the connection open: asked a second time, the SDK cuts it. */
-  async function cut(client: Client): Promise<void> {
-    if (!open.has(client)) return;
+  /**
+   * Closes a socket. Slack acknowledges the close but leaves the connection open; a second `disconnect` makes the SDK
+   * terminate it.
+   */
+  async function closeClient(client: Client): Promise<void> {
+    if (!openClients.has(client)) return;
     const closed = client.disconnect();
-    const enough = new AbortController();
-    const outcome = await Promise.race([closed, timers.sleep(CLOSE_MS, enough.signal)]);
-    enough.abort();
+    const cancelTimeout = new AbortController();
+    const outcome = await Promise.race([closed, timers.sleep(CLOSE_TIMEOUT_MS, cancelTimeout.signal)]);
+    cancelTimeout.abort();
     if (outcome === 'elapsed') await client.disconnect();
   }
 
-  function forget(client: Client): void {
-    cut(client).catch((error: unknown) => log.debug('closing a Slack socket', { reason: String(error) }));
+  function closeInBackground(client: Client): void {
+    closeClient(client).catch((error: unknown) => log.debug('closing a Slack socket', { reason: String(error) }));
   }
 
   return {
-    others: () => others,
+    otherConnections: () => otherCount,
     async open() {
-      const before = [...open];
+      const previous = [...openClients];
       current = (await connect()).end;
-      for (const client of before) forget(client);
+      for (const client of previous) closeInBackground(client);
     },
     ended: () => current,
     async close() {
-      await Promise.all([...open].map(cut));
+      await Promise.all([...openClients].map(closeClient));
     },
   };
 }
 
-function frameOf(data: unknown): unknown {
+function parseFrame(data: unknown): unknown {
   return typeof data === 'string' ? parseJson(data) : undefined;
 }

@@ -1,20 +1,21 @@
 /**
- * Threads that people were seen in. A private answer hangs on a thread only there: anywhere else Slack says `ok`, and nobody sees it
- * (https://docs.slack.dev/reference/methods/chat.postEphemeral). In memory alone: what is not known is answered in the channel.
+ * Remembers in memory the threads in which users have been active. Ephemeral replies go only to such threads, because
+ * for any other thread Slack returns `ok` but shows nothing
+ * (https://docs.slack.dev/reference/methods/chat.postEphemeral). For an unknown thread, the reply goes to the channel.
  */
-import { createBounded } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded.ts';
 
-export interface Threads {
-  seen(channel: string, thread: string): void;
-  isSeen(channel: string, thread: string): boolean;
+export interface ActiveThreads {
+  markActive(channel: string, thread: string): void;
+  isActive(channel: string, thread: string): boolean;
 }
 
-const MOST_KNOWN = 2_000;
+const MAX_TRACKED_THREADS = 2_000;
 
-export function createThreads(): Threads {
-  const known = createBounded<true>(MOST_KNOWN);
+export function createActiveThreads(): ActiveThreads {
+  const active = createBoundedMap<true>(MAX_TRACKED_THREADS);
   return {
-    seen: (channel, thread) => known.set(`${channel}/${thread}`, true),
-    isSeen: (channel, thread) => known.has(`${channel}/${thread}`),
+    markActive: (channel, thread) => active.set(`${channel}/${thread}`, true),
+    isActive: (channel, thread) => active.has(`${channel}/${thread}`),
   };
 }

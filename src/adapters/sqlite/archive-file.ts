@@ -1,6 +1,6 @@
 /**
- * The file that holds the beginning of a timeline after it was archived: packed JSON lines, first what the file is, then every entry with
- * its hash, then the runs and incidents that they tell of. Owns that format, which stays readable for ever, and the checks of one file by itself.
+ * Writes and reads timeline archives. An archive is gzipped JSON Lines: a header, then every entry with its hash, then
+ * the runs and incidents that the entries refer to. All future versions must be able to read this format.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { closeSync, createReadStream, fsyncSync, openSync, writeSync } from 'node:fs';
@@ -13,24 +13,31 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { z } from 'zod';
 import { isRecord } from '../../domain/common/json.ts';
 
-interface About {
+interface ArchiveHeader {
   readonly format: 'lockstep-archive';
   readonly version: 1;
-  /** The entry before the first. */
+  /** The timeline entry that precedes the first entry in the archive. */
   readonly after: ChainLink;
   readonly last: ChainLink;
 }
 
-type ArchiveLine = About | { readonly entry: TimelineEntry } | { readonly run: Run } | { readonly incident: Incident };
+type ArchiveLine =
+  | ArchiveHeader
+  | { readonly entry: TimelineEntry }
+  | { readonly run: Run }
+  | { readonly incident: Incident };
 
 export interface ArchiveFile {
   add(lines: readonly ArchiveLine[]): void;
-  /** Everything is on the disk then; the SHA-256 of the file. */
+  /** Flushes the file to disk and returns its SHA-256. */
   finish(): string;
   close(): void;
 }
 
-/** Each part is packed by itself, so that nobody waits for long: unpacked, they follow one another (RFC 1952, 2.2). */
+/**
+ * Each batch of lines is compressed separately to keep the event loop responsive. Concatenated gzip members decompress
+ * as one stream (RFC 1952, section 2.2).
+ */
 export function createArchiveFile(path: string): ArchiveFile {
   const descriptor = openSync(path, 'w', 0o600);
   const hash = createHash('sha256');
@@ -48,8 +55,8 @@ export function createArchiveFile(path: string): ArchiveFile {
   };
 }
 
-export interface Archive extends Pick<About, 'after' | 'last'> {
-  /** Of the packed file. */
+export interface Archive extends Pick<ArchiveHeader, 'after' | 'last'> {
+  /** SHA-256 of the compressed file. */
   readonly sha256: string;
   readonly entries: readonly TimelineEntry[];
   readonly runs: readonly Run[];
@@ -58,41 +65,47 @@ export interface Archive extends Pick<About, 'after' | 'last'> {
 
 export type ArchiveRead =
   | { readonly kind: 'whole'; readonly archive: Archive }
-  /** `sequence`: the first entry that does not fit. */
+  /** The hash chain is broken. `sequence` is the first entry that fails verification. */
   | { readonly kind: 'changed'; readonly sequence: number }
-  /** `foreign`: no archive; `later`: of a later Lockstep; `long-line`, `malformed`; else what the system says. */
+  /**
+   * `reason` is `foreign` (not an archive), `later` (written by a newer Lockstep), `long-line`, `malformed`, or the
+   * message of the underlying error.
+   */
   | { readonly kind: 'unreadable'; readonly reason: string };
 
-/** A run's line holds its scripts, about 100 kB for each member. */
+/** The line for a run includes its scripts, about 100 kB per member. */
 const MAX_LINE_BYTES = 64 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
 const LINK = z.object({ sequence: z.int(), hash: z.string() });
-const NAMED = { id: z.string(), cluster: z.string() };
+const ID_FIELDS = { id: z.string(), cluster: z.string() };
 const TIME = z.number().min(0).max(8.64e15);
-/** What the checks and the overview read. The hashes vouch for the rest. */
+/** Validates only the fields that the checks and the overview read. Hashes protect the rest. */
 const LINE = z.union([
   z.object({ format: z.string(), after: LINK, last: LINK }),
   z.object({ entry: LINK.extend({ recordedAt: TIME }) }),
-  z.object({ run: z.object({ ...NAMED, createdAt: TIME }) }),
-  z.object({ incident: z.object({ ...NAMED, opened: z.object({ at: TIME }) }) }),
+  z.object({ run: z.object({ ...ID_FIELDS, createdAt: TIME }) }),
+  z.object({ incident: z.object({ ...ID_FIELDS, opened: z.object({ at: TIME }) }) }),
 ]);
 
-/** All of it, with the entries proven by their own hashes: that it belongs to a timeline shows in `last`, which the timeline goes on from. */
+/**
+ * Reads a whole archive and verifies its hash chain. To confirm that the archive belongs to a timeline, the caller must
+ * check that the timeline continues from `last`.
+ */
 export async function readArchive(path: string): Promise<ArchiveRead> {
   const entries: TimelineEntry[] = [];
   const runs: Run[] = [];
   const incidents: Incident[] = [];
   const hash = createHash('sha256');
-  let about: About | null = null;
+  let header: ArchiveHeader | null = null;
   try {
-    for await (const line of linesOf(path, hash)) {
+    for await (const line of readLines(path, hash)) {
       const parsed: unknown = JSON.parse(line);
-      if (about === null && isRecord(parsed) && parsed['format'] === 'lockstep-archive' && parsed['version'] !== 1) {
+      if (header === null && isRecord(parsed) && parsed['format'] === 'lockstep-archive' && parsed['version'] !== 1) {
         return { kind: 'unreadable', reason: 'later' };
       }
-      if (!isArchiveLine(parsed)) return { kind: 'unreadable', reason: about === null ? 'foreign' : 'malformed' };
-      if ('format' in parsed) about = parsed;
+      if (!isArchiveLine(parsed)) return { kind: 'unreadable', reason: header === null ? 'foreign' : 'malformed' };
+      if ('format' in parsed) header = parsed;
       else if ('entry' in parsed) entries.push(parsed.entry);
       else if ('run' in parsed) runs.push(parsed.run);
       else incidents.push(parsed.incident);
@@ -100,12 +113,12 @@ export async function readArchive(path: string): Promise<ArchiveRead> {
   } catch (error) {
     return { kind: 'unreadable', reason: error instanceof Error ? error.message : String(error) };
   }
-  if (about?.format !== 'lockstep-archive') return { kind: 'unreadable', reason: 'foreign' };
-  const { after, last } = about;
+  if (header?.format !== 'lockstep-archive') return { kind: 'unreadable', reason: 'foreign' };
+  const { after, last } = header;
   const verdict = verifyChain(entries, null, after);
   if (verdict.kind === 'broken') return { kind: 'changed', sequence: verdict.sequence };
-  const isAll = verdict.entries === last.sequence && verdict.head === last.hash;
-  if (!isAll) return { kind: 'changed', sequence: Math.min(verdict.entries + 1, last.sequence) };
+  const isComplete = verdict.entries === last.sequence && verdict.head === last.hash;
+  if (!isComplete) return { kind: 'changed', sequence: Math.min(verdict.entries + 1, last.sequence) };
   return { kind: 'whole', archive: { after, last, sha256: hash.digest('hex'), entries, runs, incidents } };
 }
 
@@ -113,12 +126,12 @@ function isArchiveLine(value: unknown): value is ArchiveLine {
   return isRecord(value) && ('format' in value || Object.keys(value).length === 1) && LINE.safeParse(value).success;
 }
 
-/** Adds the packed bytes to `hash`. */
-async function* linesOf(path: string, hash: Hash): AsyncGenerator<string> {
+/** Yields the decompressed lines of the file and feeds the compressed bytes to `hash`. */
+async function* readLines(path: string, hash: Hash): AsyncGenerator<string> {
   let parts: Buffer[] = [];
   let length = 0;
   const file = createReadStream(path).on('data', (bytes) => hash.update(bytes));
-  // An error of either stream ends both, and is thrown here.
+  // An error in either stream destroys both and is thrown by the loop below.
   const chunks: AsyncIterable<Buffer> = pipeline(file, createGunzip(), () => undefined);
   for await (const chunk of chunks) {
     let from = 0;

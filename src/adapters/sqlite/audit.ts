@@ -1,6 +1,6 @@
 /**
- * Looking at the timeline as evidence: is the chain whole, is its end the one that was last written. Owns both questions, for a
- * store that is open and, read-only, for the data directory of a running process.
+ * Audits the timeline: verifies that the hash chain is intact and that it ends at the head that was last written. Works
+ * on an open store, or read-only on the data directory of a running process.
  */
 import { existsSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -8,19 +8,19 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import { GENESIS, verifyChain } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
-import { STORAGE_FAULTS } from '../../messages/storage.ts';
+import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { openReader, type Connection } from './connection.ts';
-import { dataFiles, type DataFiles } from './data-files.ts';
+import { getDataFiles, type DataFiles } from './data-files.ts';
 import { isSqliteError } from './driver.ts';
-import { checkHeadBeside, checkHeadFile, type HeadCheck } from './head-file.ts';
-import { describeStorageError } from './sqlite-problem.ts';
+import { checkHeadReadOnly, checkHeadFile, type HeadCheck } from './head-file.ts';
+import { toStorageProblem } from './sqlite-problem.ts';
 import {
-  archivedLink,
+  readArchivedLink,
   findDamage,
   findHash,
   findHead,
   listEntries,
-  streamEvidence,
+  streamEntriesForAudit,
   type ChainHead,
 } from './timeline.ts';
 import { checkIntegrity } from './integrity.ts';
@@ -29,66 +29,72 @@ type AuditVerdict =
   | { readonly ok: true; readonly head: ChainHead | null }
   | {
       readonly ok: false;
-      /** The first entry that doesn't fit; 0 when the chain is whole but never had the expected hash, or its indexes are damaged. */
+      /**
+       * The first entry that fails verification. 0 if the chain is intact but lacks the expected hash, or if its
+       * indexes are damaged.
+       */
       readonly sequence: number;
       readonly reason:
         | 'gap'
         | 'previous-hash'
         | 'hash'
         | 'head'
-        /** It can't be read, or what comes after the entry before it can't. */
+        /** The entry, or the part of the table that follows the previous entry, cannot be read. */
         | 'unreadable'
-        /** Every entry is right, and the indexes that lists are read from are not; sequence 0. */
+        /** Every entry is valid, but the table's indexes are corrupt. `sequence` is 0. */
         | 'damaged';
     };
 
 export interface Audit {
   /**
-   * What was noted when this or an earlier process opened the directory, until a person has removed the note; a reader compares
-   * with the head beside the database itself.
+   * Reports a head mismatch that this or an earlier process detected when it opened the directory, until an operator
+   * deletes the mismatch file. A read-only reader also compares the database with the head file itself.
    */
   checkHead(): HeadCheck;
-  /** Reads every entry. `expect` is a hash noted earlier that the chain must contain. */
+  /** Verifies every timeline entry. `expect` is a previously recorded hash that the chain must contain. */
   auditVerify(options?: { readonly expect?: string }): AuditVerdict;
 }
 
 export interface AuditReader extends Audit {
-  /** The last entry that was archived; sequence 0 where none was. */
+  /** Returns the last archived entry, with sequence 0 if nothing has been archived. */
   archived(): ChainHead;
   listTimeline(query: TimelineQuery): readonly TimelineEntry[];
-  /** Every cluster that has a timeline entry or a run. Works with each released format. */
+  /** Lists every cluster that has a timeline entry or a run. Works with every released database format. */
   listClusters(): readonly string[];
-  /** What SQLite finds wrong with any table; null if nothing. */
+  /** Returns the first problem that SQLite's integrity check finds in any table, or null. */
   findDamage(): string | null;
   close(): void;
 }
 
-export function auditOver(connection: Connection, files: DataFiles): Audit {
+export function createAudit(connection: Connection, files: DataFiles): Audit {
   return {
     checkHead: () => checkHeadFile(files),
-    auditVerify: ({ expect } = {}) => connection.read(() => verify(connection, expect ?? null)),
+    auditVerify: ({ expect } = {}) => connection.read(() => verifyTimeline(connection, expect ?? null)),
   };
 }
 
-/** A chain that does not begin at 1 has to say itself where its beginning went. */
-function verify(connection: Connection, expected: string | null): AuditVerdict {
+/**
+ * Verifies the hash chain. A chain that does not start at sequence 1 must contain the entry that records the archiving
+ * of its prefix.
+ */
+function verifyTimeline(connection: Connection, expected: string | null): AuditVerdict {
   let after = GENESIS;
   let read = 0;
-  let isTold = true;
-  function* counted(): Generator<TimelineEntry> {
-    for (const entry of streamEvidence(connection)) {
+  let isPrefixAccountedFor = true;
+  function* streamAndCount(): Generator<TimelineEntry> {
+    for (const entry of streamEntriesForAudit(connection)) {
       yield entry;
       read += 1;
-      isTold ||= entry.says?.some((one) => one.code === 'archived' && one.hash === after.hash) === true;
+      isPrefixAccountedFor ||= entry.says?.some((one) => one.code === 'archived' && one.hash === after.hash) === true;
     }
   }
   try {
-    after = archivedLink(connection);
+    after = readArchivedLink(connection);
     read = after.sequence;
-    isTold = read === 0;
-    const verdict = verifyChain(counted(), expected, after);
+    isPrefixAccountedFor = read === 0;
+    const verdict = verifyChain(streamAndCount(), expected, after);
     if (verdict.kind === 'broken') return { ok: false, sequence: verdict.sequence, reason: verdict.reason };
-    if (!isTold) return { ok: false, sequence: after.sequence + 1, reason: 'gap' };
+    if (!isPrefixAccountedFor) return { ok: false, sequence: after.sequence + 1, reason: 'gap' };
     if (findDamage(connection) !== null) return { ok: false, sequence: 0, reason: 'damaged' };
     return { ok: true, head: findHead(connection) };
   } catch (error) {
@@ -97,29 +103,29 @@ function verify(connection: Connection, expected: string | null): AuditVerdict {
   }
 }
 
-const CLUSTERS = 'SELECT cluster FROM timeline WHERE cluster IS NOT NULL UNION SELECT cluster FROM run';
+const CLUSTERS_SQL = 'SELECT cluster FROM timeline WHERE cluster IS NOT NULL UNION SELECT cluster FROM run';
 
-/** Opens the database of a data directory for reading, whether or not a process is running on it. */
+/** Opens the database in a data directory read-only, whether or not a Lockstep process is using it. */
 export function openAudit(dataDir: string): Result<AuditReader, Problem> {
-  const files = dataFiles(dataDir);
-  if (!existsSync(files.database)) return err(absentProblem(dataDir));
+  const files = getDataFiles(dataDir);
+  if (!existsSync(files.database)) return err(buildNoDatabaseProblem(dataDir));
   try {
     const opened = openReader(files);
     if (!opened.ok) return err(opened.error);
     const connection = opened.value;
     return ok({
-      ...auditOver(connection, files),
+      ...createAudit(connection, files),
       checkHead: () =>
-        checkHeadBeside(files, () => ({
+        checkHeadReadOnly(files, () => ({
           head: findHead(connection),
           findHash: (sequence) => findHash(connection, sequence),
         })),
-      archived: () => connection.read(() => archivedLink(connection)),
+      archived: () => connection.read(() => readArchivedLink(connection)),
       listTimeline: (query) => connection.read(() => listEntries(connection, query)),
       listClusters: () =>
         connection.read(() =>
           connection
-            .select<{ cluster: string }>(CLUSTERS)
+            .select<{ cluster: string }>(CLUSTERS_SQL)
             .all()
             .map(({ cluster }) => cluster),
         ),
@@ -129,10 +135,10 @@ export function openAudit(dataDir: string): Result<AuditReader, Problem> {
       },
     });
   } catch (error) {
-    return err(describeStorageError(error, dataDir));
+    return err(toStorageProblem(error, dataDir));
   }
 }
 
-export function absentProblem(dataDir: string): Problem {
-  return { code: 'bad-argument', ...STORAGE_FAULTS.absent(dataDir) };
+export function buildNoDatabaseProblem(dataDir: string): Problem {
+  return { code: 'bad-argument', ...STORAGE_ERRORS.absent(dataDir) };
 }

@@ -1,6 +1,6 @@
 /**
- * Cards: what has to be shown where, and which revision of it was delivered. Owns the table `card`, which is the outbox; holds
- * references only, never a rendered text.
+ * The `card` table, which is the outbox: what each chat message shows, where it is posted, and which revision has been
+ * delivered. Rows hold references only, never rendered text.
  */
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import type { Platform } from '../../domain/policy/person.ts';
@@ -25,9 +25,9 @@ interface CardRow {
   readonly last_failure: string | null;
 }
 
-const BEHIND = 'delivered_revision < revision AND gone_because IS NULL';
+const PENDING_DELIVERY = 'delivered_revision < revision AND gone_because IS NULL';
 
-/** A card whose id is already there stays as it is, so that adding may be repeated. */
+/** Inserts a card. Idempotent: an existing card with the same ID is left unchanged. */
 export function insertCard(connection: Connection, card: NewCard): Card {
   const { subject, address } = card;
   connection.run(
@@ -58,37 +58,37 @@ function requireCard(connection: Connection, id: string): Card {
   return card;
 }
 
-export function listCardsOf(connection: Connection, subject: CardSubject): readonly Card[] {
-  return connection.select<CardRow>(SELECT_OF[subject.kind]).all(valueOf(subject)).map(toCard);
+export function listCardsBySubject(connection: Connection, subject: CardSubject): readonly Card[] {
+  return connection.select<CardRow>(SELECT_BY_SUBJECT[subject.kind]).all(getSubjectKey(subject)).map(toCard);
 }
 
-const SELECT_OF: Readonly<Record<CardSubject['kind'], string>> = {
+const SELECT_BY_SUBJECT: Readonly<Record<CardSubject['kind'], string>> = {
   run: 'SELECT * FROM card WHERE subject_run = ? ORDER BY ordinal',
   incident: 'SELECT * FROM card WHERE subject_incident = ? ORDER BY ordinal',
   'timeline-entry': 'SELECT * FROM card WHERE subject_sequence = ? ORDER BY ordinal',
 };
 
-function valueOf(subject: CardSubject): string | number {
+function getSubjectKey(subject: CardSubject): string | number {
   if (subject.kind === 'run') return subject.run;
   return subject.kind === 'incident' ? subject.incident : subject.sequence;
 }
 
-export function findCardAtMessage(connection: Connection, place: Parameters<Store['findCardAt']>[0]): Card | null {
+export function findCardAtMessage(connection: Connection, location: Parameters<Store['findCardAt']>[0]): Card | null {
   const sql = 'SELECT * FROM card WHERE external_id = ? AND platform = ? AND channel = ? ORDER BY ordinal LIMIT 1';
-  const row = connection.select<CardRow>(sql).get(place.externalId, place.platform, place.channel);
+  const row = connection.select<CardRow>(sql).get(location.externalId, location.platform, location.channel);
   return row === undefined ? null : toCard(row);
 }
 
-export function listDue(connection: Connection, now: number): readonly Card[] {
-  const sql = `SELECT * FROM card WHERE ${BEHIND} AND not_before <= ? ORDER BY ordinal`;
+export function listDueCards(connection: Connection, now: number): readonly Card[] {
+  const sql = `SELECT * FROM card WHERE ${PENDING_DELIVERY} AND not_before <= ? ORDER BY ordinal`;
   return connection.select<CardRow>(sql).all(now).map(toCard);
 }
 
-export function countBehind(connection: Connection): number {
-  return connection.select<{ n: number }>(`SELECT count(*) AS n FROM card WHERE ${BEHIND}`).get()?.n ?? 0;
+export function countPendingCards(connection: Connection): number {
+  return connection.select<{ n: number }>(`SELECT count(*) AS n FROM card WHERE ${PENDING_DELIVERY}`).get()?.n ?? 0;
 }
 
-/** Also that of its incident, which says how its recovery stands. */
+/** Increments the revision of the run's cards and of its incident's cards, which also show the run's status. */
 export function bumpRunCards(connection: Connection, run: RunId): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE subject_run = ?', run);
   connection.run(
@@ -106,8 +106,8 @@ export function bumpCard(connection: Connection, id: string): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE id = ?', id);
 }
 
-/** An answer that comes late never takes a newer delivery back. */
-export function settleDelivery(connection: Connection, input: Parameters<Store['recordDelivery']>[0]): void {
+/** Records a successful delivery. A late acknowledgment never lowers the delivered revision. */
+export function markDelivered(connection: Connection, input: Parameters<Store['recordDelivery']>[0]): void {
   requireCard(connection, input.card);
   connection.run(
     `UPDATE card SET delivered_revision = max(delivered_revision, min(?, revision)), external_id = ?, attempts = 0,
@@ -118,7 +118,7 @@ export function settleDelivery(connection: Connection, input: Parameters<Store['
   );
 }
 
-export function settleFailure(connection: Connection, input: Parameters<Store['recordDeliveryFailure']>[0]): void {
+export function markDeliveryFailed(connection: Connection, input: Parameters<Store['recordDeliveryFailure']>[0]): void {
   requireCard(connection, input.card);
   connection.run(
     `UPDATE card SET attempts = attempts + 1, not_before = ?, last_failure = ?, gone_because = coalesce(gone_because, ?)

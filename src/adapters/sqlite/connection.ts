@@ -1,43 +1,47 @@
 /**
- * One connection: durability settings asserted, format checked and brought up to date, statements prepared once. Owns
- * transactions (`commit`) and the wrapping of SQLite's errors; knows no table but `meta`.
+ * Opens a SQLite connection: checks and migrates the format, verifies the durability settings, and caches prepared
+ * statements. Provides transactions (`commit`) and wraps SQLite errors. The only table that this module reads is
+ * `meta`.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { STORAGE_FAULTS } from '../../messages/storage.ts';
+import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import { openDatabase, type Database, type Statement } from './driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from './migrations.ts';
-import { asStoreError, corruptProblem } from './sqlite-problem.ts';
+import { asStoreError, buildCorruptProblem } from './sqlite-problem.ts';
 
-type Value = string | number | null;
+type SqlValue = string | number | null;
 
 interface Select<Row> {
-  get(...values: readonly Value[]): Row | undefined;
-  all(...values: readonly Value[]): readonly Row[];
-  iterate(...values: readonly Value[]): IterableIterator<Row>;
+  get(...values: readonly SqlValue[]): Row | undefined;
+  all(...values: readonly SqlValue[]): readonly Row[];
+  iterate(...values: readonly SqlValue[]): IterableIterator<Row>;
 }
 
 export interface Connection {
-  /** Prepared once per text. `Row` is what the statement selects: the caller vouches for it, STRICT tables and CHECKs help. */
+  /**
+   * Returns a cached prepared statement. The caller asserts the `Row` type. Only STRICT tables and CHECK constraints
+   * enforce it at runtime.
+   */
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- as in better-sqlite3's own types
   select<Row>(sql: string): Select<Row>;
-  /** Number of rows changed. */
-  run(sql: string, ...values: readonly Value[]): number;
-  /** All of `work` in one durable transaction, or none of it. Throws `StoreError` when the database can't. */
+  /** Executes a statement and returns the number of changed rows. */
+  run(sql: string, ...values: readonly SqlValue[]): number;
+  /** Runs `work` in one atomic, durable transaction. Throws `StoreError` on a database error. */
   commit<T>(work: () => T): T;
-  /** Reads without a transaction, errors wrapped as in `commit`. */
+  /** Runs `work` without a transaction. Errors are wrapped as in `commit`. */
   read<T>(work: () => T): T;
   close(): void;
 }
 
-export interface OpenDatabase {
+export interface ConnectionOptions {
   readonly files: DataFiles;
-  /** Upper bound of the file in pages, to provoke a full disk in tests; null for none. */
+  /** Maximum database size in pages, or null for no limit. Tests use it to simulate a full disk. */
   readonly maxPageCount: number | null;
 }
 
-export function openConnection(open: OpenDatabase): Result<Connection, Problem> {
+export function openConnection(open: ConnectionOptions): Result<Connection, Problem> {
   const raw = openDatabase(open.files.database, { timeout: 5000 });
   try {
     const problem = checkFormat(raw, open.files.directory) ?? checkStructure(raw, open.files.directory);
@@ -47,9 +51,9 @@ export function openConnection(open: OpenDatabase): Result<Connection, Problem> 
     }
     configure(raw, open.maxPageCount);
     migrate(raw);
-    // SQLite waits for a lock by standing still, and everything else in this process with it: `store-over.ts` waits instead.
+    // SQLite's busy handler would block the event loop, so `store-methods.ts` retries asynchronously instead.
     raw.pragma('busy_timeout = 0');
-    return ok(wrap(raw, open.files.directory));
+    return ok(wrapDatabase(raw, open.files.directory));
   } catch (error) {
     raw.close();
     throw error;
@@ -57,14 +61,14 @@ export function openConnection(open: OpenDatabase): Result<Connection, Problem> 
 }
 
 /**
- * Read-only and without the directory's lock, for looking at the database of a running process, or at a damaged one: what of it can't
- * be read shows when it is read.
+ * Opens the database read-only and without the directory lock, to inspect the database of a running process or a
+ * damaged one. Corruption is reported only when the affected data is read.
  */
 export function openReader(files: DataFiles): Result<Connection, Problem> {
   const raw = openDatabase(files.database, { readonly: true, fileMustExist: true, timeout: 5000 });
   try {
     const problem = checkFormat(raw, files.directory);
-    if (problem === null) return ok(wrap(raw, files.directory));
+    if (problem === null) return ok(wrapDatabase(raw, files.directory));
     raw.close();
     return err(problem);
   } catch (error) {
@@ -73,26 +77,26 @@ export function openReader(files: DataFiles): Result<Connection, Problem> {
   }
 }
 
-/** Before anything is written: a database of another program, a newer Lockstep or a broken disk is left as it is. */
+/** Runs before any write, so that a database of another application or of a newer Lockstep is left untouched. */
 function checkFormat(raw: Database, directory: string): Problem | null {
-  const version = pragma(raw, 'user_version');
-  const application = pragma(raw, 'application_id');
-  const isEmpty = pragma(raw, 'schema_version') === 0;
+  const version = readPragma(raw, 'user_version');
+  const application = readPragma(raw, 'application_id');
+  const isEmpty = readPragma(raw, 'schema_version') === 0;
   if (isEmpty) return null;
-  if (application !== APPLICATION_ID) return corruptProblem(directory, null);
-  return version > MIGRATIONS.length ? newerProblem(raw, directory, version) : null;
+  if (application !== APPLICATION_ID) return buildCorruptProblem(directory, null);
+  return version > MIGRATIONS.length ? buildNewerFormatProblem(raw, directory, version) : null;
 }
 
 function checkStructure(raw: Database, directory: string): Problem | null {
   const verdict: unknown = raw.pragma('quick_check(1)', { simple: true });
-  return verdict === 'ok' ? null : corruptProblem(directory, String(verdict));
+  return verdict === 'ok' ? null : buildCorruptProblem(directory, String(verdict));
 }
 
-function newerProblem(raw: Database, directory: string, version: number): Problem {
-  return { code: 'data-newer', ...STORAGE_FAULTS.newer(directory, version, MIGRATIONS.length, findWriter(raw)) };
+function buildNewerFormatProblem(raw: Database, directory: string, version: number): Problem {
+  return { code: 'data-newer', ...STORAGE_ERRORS.newer(directory, version, MIGRATIONS.length, findWriterVersion(raw)) };
 }
 
-function findWriter(raw: Database): string | undefined {
+function findWriterVersion(raw: Database): string | undefined {
   try {
     return raw.prepare<[], { value: string }>(`SELECT value FROM meta WHERE key = 'lockstep-version'`).get()?.value;
   } catch {
@@ -109,12 +113,12 @@ function configure(raw: Database, maxPageCount: number | null): void {
   raw.pragma('journal_size_limit = 8388608');
   const mode: unknown = raw.pragma('journal_mode', { simple: true });
   if (mode !== 'wal') throw new Error(`the database would not use a write-ahead log: ${String(mode)}`);
-  if (pragma(raw, 'synchronous') !== 2) throw new Error('the database would not write synchronously');
-  if (pragma(raw, 'foreign_keys') !== 1) throw new Error('the database would not check foreign keys');
+  if (readPragma(raw, 'synchronous') !== 2) throw new Error('the database would not write synchronously');
+  if (readPragma(raw, 'foreign_keys') !== 1) throw new Error('the database would not check foreign keys');
 }
 
 export function migrate(raw: Database): void {
-  for (let version = pragma(raw, 'user_version'); version < MIGRATIONS.length; version += 1) {
+  for (let version = readPragma(raw, 'user_version'); version < MIGRATIONS.length; version += 1) {
     const sql = MIGRATIONS[version] ?? '';
     raw
       .transaction(() => {
@@ -126,40 +130,43 @@ export function migrate(raw: Database): void {
   }
 }
 
-/** Plain statements, since better-sqlite3's own wrapper costs several times as much as a small change itself. */
-function inTransaction<T>(raw: Database, control: Control, work: () => T): T {
+/**
+ * Uses plain BEGIN and COMMIT statements, because the transaction wrapper of better-sqlite3 costs several times as much
+ * as a small write.
+ */
+function inTransaction<T>(raw: Database, control: TransactionStatements, work: () => T): T {
   control.begin.run();
   try {
     const value = work();
     control.commit.run();
     return value;
   } finally {
-    // SQLite may have rolled back by itself (full disk): https://www.sqlite.org/lang_transaction.html
+    // SQLite may already have rolled back, for example on a full disk: https://www.sqlite.org/lang_transaction.html
     if (raw.inTransaction) control.rollback.run();
   }
 }
 
-interface Control {
+interface TransactionStatements {
   readonly begin: Statement<[]>;
   readonly commit: Statement<[]>;
   readonly rollback: Statement<[]>;
 }
 
-function pragma(raw: Database, name: string): number {
+function readPragma(raw: Database, name: string): number {
   return Number(raw.pragma(name, { simple: true }));
 }
 
-/** `directory` is for the words of an error. */
-export function wrap(raw: Database, directory: string): Connection {
-  const statements = new Map<string, Statement<Value[]>>();
-  const prepare = (sql: string): Statement<Value[]> => {
-    const known = statements.get(sql);
-    if (known !== undefined) return known;
-    const made = raw.prepare<Value[]>(sql);
-    statements.set(sql, made);
-    return made;
+/** Wraps a raw database handle in a `Connection`. `directory` is used only in error messages. */
+export function wrapDatabase(raw: Database, directory: string): Connection {
+  const statements = new Map<string, Statement<SqlValue[]>>();
+  const prepare = (sql: string): Statement<SqlValue[]> => {
+    const cached = statements.get(sql);
+    if (cached !== undefined) return cached;
+    const statement = raw.prepare<SqlValue[]>(sql);
+    statements.set(sql, statement);
+    return statement;
   };
-  const control: Control = {
+  const control: TransactionStatements = {
     begin: raw.prepare('BEGIN IMMEDIATE'),
     commit: raw.prepare('COMMIT'),
     rollback: raw.prepare('ROLLBACK'),

@@ -1,47 +1,50 @@
-/** Copies of the database as one file, made while Lockstep runs. `restore.ts` puts one back. */
+/** Creates and checks single-file backups of the database while Lockstep is running. `restore.ts` restores them. */
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { COPY_FAULTS } from '../../messages/storage.ts';
-import { absentProblem, auditOver, type Audit } from './audit.ts';
+import { BACKUP_ERRORS } from '../../messages/storage.ts';
+import { buildNoDatabaseProblem, createAudit, type Audit } from './audit.ts';
 import { openReader } from './connection.ts';
-import { dataFiles, preparePrivateFile } from './data-files.ts';
+import { getDataFiles, preparePrivateFile } from './data-files.ts';
 import { openDatabase } from './driver.ts';
 import { checkIntegrity } from './integrity.ts';
-import { describeStorageError } from './sqlite-problem.ts';
+import { toStorageProblem } from './sqlite-problem.ts';
 
-type Verdict = ReturnType<Audit['auditVerify']>;
+type AuditResult = ReturnType<Audit['auditVerify']>;
 
-/** Also while a process works on the directory. The copy is whole or not there; its chain is judged, not demanded. */
-export function copyOut(dataDir: string, path: string): Result<Verdict, Problem> {
-  const files = dataFiles(dataDir);
-  if (!existsSync(files.database)) return err(absentProblem(dataDir));
-  if (existsSync(path)) return err({ code: 'bad-argument', ...COPY_FAULTS.taken(path) });
-  const part = `${path}.${randomBytes(6).toString('hex')}.part`;
+/**
+ * Backs up the database to `path`, even while another process is using it. The file appears atomically. A broken hash
+ * chain is reported in the result but does not prevent the backup.
+ */
+export function backUpDatabase(dataDir: string, path: string): Result<AuditResult, Problem> {
+  const files = getDataFiles(dataDir);
+  if (!existsSync(files.database)) return err(buildNoDatabaseProblem(dataDir));
+  if (existsSync(path)) return err({ code: 'bad-argument', ...BACKUP_ERRORS.alreadyExists(path) });
+  const tempPath = `${path}.${randomBytes(6).toString('hex')}.part`;
   try {
-    preparePrivateFile(part);
+    preparePrivateFile(tempPath);
   } catch (error) {
-    return err(placeProblem(path, error));
+    return err(buildUnwritablePathProblem(path, error));
   }
   try {
-    copyDatabase(files.database, part);
-    const verdict = checkCopy(part);
+    copyDatabase(files.database, tempPath);
+    const verdict = checkBackupFile(tempPath);
     if (verdict.ok) {
-      syncPath(part);
-      renameSync(part, path);
+      syncPath(tempPath);
+      renameSync(tempPath, path);
     }
     return verdict;
   } catch (error) {
-    const problem = describeStorageError(error, dataDir);
-    return err(problem.code === 'data-full' ? describeStorageError(error, dirname(path)) : problem);
+    const problem = toStorageProblem(error, dataDir);
+    return err(problem.code === 'data-full' ? toStorageProblem(error, dirname(path)) : problem);
   } finally {
-    rmSync(part, { force: true });
+    rmSync(tempPath, { force: true });
   }
 }
 
-/** Through SQLite, so that the copy includes what is still in the write-ahead log. */
+/** Copies the database through SQLite, so that the copy includes changes that are still in the write-ahead log. */
 export function copyDatabase(from: string, to: string): void {
   const database = openDatabase(from, { readonly: true, fileMustExist: true, timeout: 5000 });
   try {
@@ -51,22 +54,27 @@ export function copyDatabase(from: string, to: string): void {
   }
 }
 
-/** Checks a database file without changing it: an error if it is damaged or foreign, else the verdict on its timeline. */
-export function checkCopy(path: string): Result<Verdict, Problem> {
-  const files = { ...dataFiles(dirname(path)), directory: path, database: path };
+/**
+ * Checks a database file without modifying it. Returns an error if the file is corrupt or not a Lockstep database, and
+ * otherwise the audit result for its timeline.
+ */
+export function checkBackupFile(path: string): Result<AuditResult, Problem> {
+  const files = { ...getDataFiles(dirname(path)), directory: path, database: path };
   try {
     const reader = openReader(files);
-    if (!reader.ok) return reader.error.code === 'data-corrupt' ? err(foreignProblem(path)) : reader;
+    if (!reader.ok) return reader.error.code === 'data-corrupt' ? err(buildInvalidBackupProblem(path)) : reader;
     try {
-      const verdict = auditOver(reader.value, files).auditVerify();
-      return verdict.ok && checkIntegrity(reader.value) !== null ? err(foreignProblem(path)) : ok(verdict);
+      const verdict = createAudit(reader.value, files).auditVerify();
+      return verdict.ok && checkIntegrity(reader.value) !== null ? err(buildInvalidBackupProblem(path)) : ok(verdict);
     } finally {
       reader.value.close();
     }
   } catch (error) {
-    const problem = describeStorageError(error, path);
-    // An empty file is read as a database without tables.
-    return err(problem.code === 'data-corrupt' || problem.code === 'internal' ? foreignProblem(path) : problem);
+    const problem = toStorageProblem(error, path);
+    // SQLite opens an empty file as a database without tables, which surfaces as an `internal` error.
+    return err(
+      problem.code === 'data-corrupt' || problem.code === 'internal' ? buildInvalidBackupProblem(path) : problem,
+    );
   }
 }
 
@@ -79,11 +87,11 @@ export function syncPath(path: string): void {
   }
 }
 
-function placeProblem(path: string, error: unknown): Problem {
+function buildUnwritablePathProblem(path: string, error: unknown): Problem {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-  return { code: 'bad-argument', ...COPY_FAULTS.unwritable(path, code) };
+  return { code: 'bad-argument', ...BACKUP_ERRORS.unwritable(path, code) };
 }
 
-export function foreignProblem(path: string): Problem {
-  return { code: 'data-corrupt', ...COPY_FAULTS.foreign(path) };
+export function buildInvalidBackupProblem(path: string): Problem {
+  return { code: 'data-corrupt', ...BACKUP_ERRORS.notABackup(path) };
 }

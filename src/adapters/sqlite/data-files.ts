@@ -1,6 +1,7 @@
 /**
- * The files of a data directory: their names and who may read them (directory 0700, files 0600). Owns creation; opens none of
- * them a second time, since closing any descriptor of a file drops this process's POSIX locks on it, SQLite's included.
+ * Names and creates the files in a data directory (directory mode 0700, file mode 0600). This module never opens an
+ * existing file, because closing any descriptor of a file releases all of the process's POSIX locks on it, including
+ * SQLite's.
  */
 import { accessSync, chmodSync, closeSync, constants, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
 import { lchownSync, lstatSync } from 'node:fs';
@@ -13,11 +14,11 @@ export interface DataFiles {
   readonly holder: string;
   readonly head: string;
   readonly lostHead: string;
-  /** Where the beginning of the timeline goes once it is archived. */
+  /** Directory for timeline archives. */
   readonly archives: string;
 }
 
-export function dataFiles(directory: string): DataFiles {
+export function getDataFiles(directory: string): DataFiles {
   return {
     directory,
     database: join(directory, 'lockstep.db'),
@@ -29,41 +30,50 @@ export function dataFiles(directory: string): DataFiles {
   };
 }
 
-/** Creates the directory where it is missing. One that holds other things already, or is somebody else's, keeps its mode. */
+/**
+ * Creates the directory if it is missing. The mode is left unchanged if the directory is not empty or belongs to
+ * another user.
+ */
 export function prepareDirectory(files: DataFiles): void {
   mkdirSync(files.directory, { recursive: true, mode: 0o700 });
   accessSync(files.directory, constants.R_OK | constants.W_OK | constants.X_OK);
-  if (readdirSync(files.directory).length === 0) closeToOthers(files.directory, 0o700);
+  if (readdirSync(files.directory).length === 0) restrictPermissions(files.directory, 0o700);
 }
 
-/** A volume that Kubernetes mounts is root's, and its group may write: that mode is not ours to change. */
-function closeToOthers(path: string, closed: number): void {
+/**
+ * Removes group and other permissions if this process is the owner or root. A Kubernetes volume, for example, is owned
+ * by root and group-writable, and a non-root process cannot change that.
+ */
+function restrictPermissions(path: string, privateMode: number): void {
   const { mode, uid } = statSync(path);
   const self = process.getuid?.();
-  if ((mode & 0o077) !== 0 && (self === 0 || self === uid)) chmodSync(path, closed);
+  if ((mode & 0o077) !== 0 && (self === 0 || self === uid)) chmodSync(path, privateMode);
 }
 
-/** Creates an empty file with mode 0600, or corrects the mode of the one that is there. SQLite gives `-wal` and `-shm` the same. */
+/**
+ * Creates an empty file with mode 0600, or fixes the mode of an existing file. SQLite gives the `-wal` and `-shm` files
+ * the same mode.
+ */
 export function preparePrivateFile(path: string): void {
   try {
     closeSync(openSync(path, 'wx', 0o600));
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
-    closeToOthers(path, 0o600);
+    restrictPermissions(path, 0o600);
   }
 }
 
 /**
- * What root made in a directory of somebody else belongs to him: the service has a user of its own, and could not open it. SQLite does
- * the same for the files that it makes.
+ * When running as root, transfers the data files to the owner of the directory. Otherwise the service, which runs as
+ * its own user, could not open them. SQLite does the same for the files that it creates.
  */
-export function leaveToOwner({ directory, ...files }: DataFiles, ...more: readonly string[]): void {
+export function chownToDirectoryOwner({ directory, ...files }: DataFiles, ...extraPaths: readonly string[]): void {
   if (process.getuid?.() !== 0) return;
   const { uid, gid } = statSync(directory);
-  for (const path of [...Object.values(files), ...more]) {
+  for (const path of [...Object.values(files), ...extraPaths]) {
     const entry = lstatSync(path, { throwIfNoEntry: false });
     if (entry === undefined || entry.uid === uid) continue;
-    // A file with a second name may be one that he put there to get it.
+    // Skip hard links: the directory's owner could have planted one to gain ownership of another file.
     if (entry.isDirectory() || (entry.isFile() && entry.nlink === 1)) lchownSync(path, uid, gid);
   }
 }

@@ -1,20 +1,20 @@
 /**
- * Approvals and rejections: the body of one transaction, so that of two clicks at the same moment one decides and the other
- * learns that. Owns the count of different people, the expiry at the moment of the click, and the use of the button's token;
- * who may approve is decided before, by the policy.
+ * Records an approval or rejection within one transaction, so that of two simultaneous clicks one decides and the other
+ * sees the result. Counts distinct approvers, checks expiry at the time of the click, and consumes the button's token.
+ * The policy has already authorized the user.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import type { Decided, Store } from '../../ports/store.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { DecisionResult, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { insertApproval, requireRunRow } from './run-rows.ts';
-import { markExpired, setState } from './runs.ts';
+import { markExpired, setRunState } from './runs.ts';
 import { insertEntries } from './timeline.ts';
 
-type Input = Parameters<Store['decide']>[0];
+type DecideInput = Parameters<Store['decide']>[0];
 
-export function decideRun(connection: Connection, input: Input): Decided {
+export function decideRun(connection: Connection, input: DecideInput): DecisionResult {
   const before = requireRunRow(connection, input.run);
   const { record } = input;
   if (before.state === 'expired') return { kind: 'expired', run: before };
@@ -23,14 +23,17 @@ export function decideRun(connection: Connection, input: Input): Decided {
     markExpired(connection, before, record.at);
     return { kind: 'expired', run: requireRunRow(connection, input.run) };
   }
-  if (before.approvals.some((made) => made.by === record.by && made.decision === record.decision)) {
+  if (before.approvals.some((approval) => approval.by === record.by && approval.decision === record.decision)) {
     return { kind: 'already-by-you', run: before };
   }
-  return takeEffect(connection, input, before);
+  return applyDecision(connection, input, before);
 }
 
-/** A rejection by one person decides, whoever approved before, that person included. */
-function takeEffect(connection: Connection, input: Input, before: Run): Decided {
+/**
+ * Records the decision and updates the run. A single rejection is final, regardless of earlier approvals, including the
+ * same user's.
+ */
+function applyDecision(connection: Connection, input: DecideInput, before: Run): DecisionResult {
   const { record } = input;
   insertApproval(connection, input.run, record);
   if (input.meta !== undefined) {
@@ -38,9 +41,9 @@ function takeEffect(connection: Connection, input: Input, before: Run): Decided 
   }
   insertEntries(connection, input.entries, record.at);
   if (record.decision === 'reject') {
-    setState(connection, before, { to: 'rejected', at: record.at, explanation: reasonOf(record) });
+    setRunState(connection, before, { to: 'rejected', at: record.at, explanation: buildRejectionReason(record) });
   } else if (countApprovers(before, record.by) >= input.required) {
-    setState(connection, before, { to: 'approved', at: record.at, explanation: before.explanation });
+    setRunState(connection, before, { to: 'approved', at: record.at, explanation: before.explanation });
   } else {
     bumpRunCards(connection, input.run);
     return { kind: 'recorded', run: requireRunRow(connection, input.run) };
@@ -49,17 +52,22 @@ function takeEffect(connection: Connection, input: Input, before: Run): Decided 
   return { kind: 'decided', run: requireRunRow(connection, input.run) };
 }
 
-function reasonOf({ reason }: Input['record']): readonly RunSays[] | null {
+function buildRejectionReason({ reason }: DecideInput['record']): readonly RunEvent[] | null {
   return reason === null ? null : [{ code: 'reason', text: reason }];
 }
 
 function countApprovers(before: Run, by: string): number {
-  const approvers = before.approvals.filter((made) => made.decision === 'approve').map((made) => made.by);
+  const approvers = before.approvals
+    .filter((approval) => approval.decision === 'approve')
+    .map((approval) => approval.by);
   return new Set([...approvers, by]).size;
 }
 
-/** Only a decision uses the button up: while approvals are missing, the next person presses the same one. */
-function consumeToken(connection: Connection, { run, record, tokenHash }: Input): void {
+/**
+ * Consumes the button's token. Called only for a final decision, because further approvers click the same button until
+ * enough have approved.
+ */
+function consumeToken(connection: Connection, { run, record, tokenHash }: DecideInput): void {
   if (tokenHash === null) return;
   connection.run(
     'UPDATE action SET consumed_at = ? WHERE token_hash = ? AND run = ? AND consumed_at IS NULL',

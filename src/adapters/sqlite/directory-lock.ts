@@ -1,41 +1,45 @@
 /**
- * One process per data directory. The lock is an exclusive transaction on `lock.db`, held open: the kernel lets go of it when
- * the process ends, however it ends, so there is no stale lock to break. `holder.json` only says who holds it, for people.
+ * Allows one process per data directory. The lock is an exclusive transaction on `lock.db` that stays open. The kernel
+ * releases it however the process exits, so it can never go stale. `holder.json` identifies the owner and is
+ * informational only.
  */
 import { z } from 'zod';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { inUse } from '../../messages/storage.ts';
-import { dataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
+import { formatDataDirInUse } from '../../messages/storage.ts';
+import { getDataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
 import { isSqliteError, openDatabase } from './driver.ts';
 
-const HOLDER = z.object({
+const OWNER_SCHEMA = z.object({
   pid: z.number(),
   command: z.string(),
   /** ISO-8601 UTC. */
   startedAt: z.string(),
   host: z.string(),
 });
-export type Holder = z.infer<typeof HOLDER>;
+export type DirectoryOwner = z.infer<typeof OWNER_SCHEMA>;
 
 export interface DirectoryLock {
   release(): void;
 }
 
-export interface LockRequest {
+export interface DirectoryLockRequest {
   readonly files: DataFiles;
   readonly command: string;
   readonly nowMs: number;
-  /** How long a holder that is just ending is waited for, in ms. Blocks the process. */
+  /** How long to wait for an exiting process to release the lock, in ms. The wait blocks the event loop. */
   readonly waitMs: number;
 }
 
-/** Locks of this process. A connection that nothing refers to any more is closed by the garbage collector, and its lock with it. */
-const held = new Set<ReturnType<typeof openDatabase>>();
+/**
+ * Keeps this process's lock connections reachable. The garbage collector would otherwise close them and release the
+ * locks.
+ */
+const openLocks = new Set<ReturnType<typeof openDatabase>>();
 
-export function takeDirectoryLock(request: LockRequest): Result<DirectoryLock, Problem> {
+export function acquireDirectoryLock(request: DirectoryLockRequest): Result<DirectoryLock, Problem> {
   const { files } = request;
   preparePrivateFile(files.lock);
   const lock = openDatabase(files.lock, { timeout: request.waitMs });
@@ -44,49 +48,57 @@ export function takeDirectoryLock(request: LockRequest): Result<DirectoryLock, P
   } catch (error) {
     lock.close();
     if (isSqliteError(error) && error.code.startsWith('SQLITE_BUSY'))
-      return err({ code: 'data-in-use', ...inUse(files.directory, readHolder(files.holder)) });
+      return err({ code: 'data-in-use', ...formatDataDirInUse(files.directory, readOwnerFile(files.holder)) });
     throw error;
   }
   try {
-    writeHolder(request);
+    writeOwnerFile(request);
   } catch (error) {
     lock.close();
     throw error;
   }
-  held.add(lock);
+  openLocks.add(lock);
   return ok({
     release() {
-      held.delete(lock);
+      openLocks.delete(lock);
       rmSync(files.holder, { force: true });
       lock.close();
     },
   });
 }
 
-function writeHolder({ files, command, nowMs }: LockRequest): void {
-  const holder: Holder = { pid: process.pid, command, startedAt: new Date(nowMs).toISOString(), host: hostname() };
-  writeFileSync(files.holder, `${JSON.stringify(holder)}\n`, { mode: 0o600 });
+function writeOwnerFile({ files, command, nowMs }: DirectoryLockRequest): void {
+  const owner: DirectoryOwner = {
+    pid: process.pid,
+    command,
+    startedAt: new Date(nowMs).toISOString(),
+    host: hostname(),
+  };
+  writeFileSync(files.holder, `${JSON.stringify(owner)}\n`, { mode: 0o600 });
 }
 
-/** Who has that directory now; null when nobody does, whatever an ended process left there. */
-export function findHolder(dataDir: string): Holder | null {
-  const files = dataFiles(dataDir);
+/**
+ * Returns the process that holds the directory lock, or null if it is free, even if a dead process left `holder.json`
+ * behind.
+ */
+export function findDirectoryOwner(dataDir: string): DirectoryOwner | null {
+  const files = getDataFiles(dataDir);
   if (!existsSync(files.lock)) return null;
   const lock = openDatabase(files.lock, { timeout: 0 });
   try {
     lock.exec('BEGIN EXCLUSIVE');
     return null;
   } catch (error) {
-    if (isSqliteError(error) && error.code.startsWith('SQLITE_BUSY')) return readHolder(files.holder) ?? null;
+    if (isSqliteError(error) && error.code.startsWith('SQLITE_BUSY')) return readOwnerFile(files.holder) ?? null;
     throw error;
   } finally {
     lock.close();
   }
 }
 
-function readHolder(path: string): Holder | undefined {
+function readOwnerFile(path: string): DirectoryOwner | undefined {
   try {
-    return HOLDER.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return OWNER_SCHEMA.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
     return undefined;
   }

@@ -1,13 +1,13 @@
 /**
- * Which better-sqlite3 this Node.js runs, and the sentence where it can't be loaded. Version 13 brings its binaries, and ends in a
- * segmentation fault on Node.js 20; version 12 serves there, and can end Node.js 24 at any moment. So each has its own name in
- * package.json. The only module that loads either.
+ * Selects and loads the better-sqlite3 version for the running Node.js, and explains load failures. Version 13 bundles
+ * its binaries but segfaults on Node.js 20. Version 12 works there but crashes at random on Node.js 24. Both are
+ * therefore listed in package.json under different names. No other module loads either of them.
  */
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import type BetterSqlite from 'better-sqlite3';
 import type { Problem } from '../../domain/common/problem.ts';
-import { noDriver, unfitDriver } from '../../messages/storage.ts';
+import { formatDriverMissing, formatDriverIncompatible } from '../../messages/storage.ts';
 
 export type Database = BetterSqlite.Database;
 export type Statement<Values extends unknown[]> = BetterSqlite.Statement<Values>;
@@ -15,14 +15,14 @@ export type Statement<Values extends unknown[]> = BetterSqlite.Statement<Values>
 const CURRENT = 'better-sqlite3';
 const FOR_NODE_20 = 'better-sqlite3-node20';
 
-/** The name under which the driver for this Node.js is installed. */
-export const DRIVER = driverFor(process.versions.node);
+/** Package name of the driver for the running Node.js version. */
+export const DRIVER = selectDriver(process.versions.node);
 
-export function driverFor(nodeVersion: string): string {
+export function selectDriver(nodeVersion: string): string {
   return Number.parseInt(nodeVersion, 10) >= 22 ? CURRENT : FOR_NODE_20;
 }
 
-/** The driver itself is missing or does not fit; no database was touched. */
+/** The driver is missing or incompatible with this Node.js. No database was opened. */
 export class DriverError extends Error {
   readonly problem: Problem;
 
@@ -34,7 +34,10 @@ export class DriverError extends Error {
 
 let loaded: typeof BetterSqlite | null = null;
 
-/** A path, `:memory:`, or the content of a database, which is then changed in memory. */
+/**
+ * Opens a database from a file path, `:memory:`, or a buffer with a serialized database, which is then modified only in
+ * memory.
+ */
 export function openDatabase(path: string | Buffer, options: BetterSqlite.Options = {}): Database {
   loaded ??= loadDriver(createRequire(import.meta.url));
   return new loaded(path, options);
@@ -44,7 +47,10 @@ export function isSqliteError(error: unknown): error is InstanceType<BetterSqlit
   return loaded !== null && error instanceof loaded.SqliteError;
 }
 
-/** Its binary is loaded with the first database: one in memory tells a driver that does not work from a file that can't be opened. */
+/**
+ * Loads the driver. Its native binary loads only when the first database is opened, so an in-memory database is opened
+ * here to distinguish a broken driver from an inaccessible file.
+ */
 export function loadDriver(require: NodeJS.Require): typeof BetterSqlite {
   const path = findDriver(require);
   try {
@@ -53,7 +59,7 @@ export function loadDriver(require: NodeJS.Require): typeof BetterSqlite {
     new driver(':memory:').close();
     return driver;
   } catch (error) {
-    throw new DriverError(unfitProblem(path, error), error);
+    throw new DriverError(buildIncompatibleDriverProblem(path, error), error);
   }
 }
 
@@ -61,24 +67,27 @@ function findDriver(require: NodeJS.Require): string {
   try {
     return require.resolve(DRIVER);
   } catch (error) {
-    throw new DriverError(absentProblem(), error);
+    throw new DriverError(buildMissingDriverProblem(), error);
   }
 }
 
-const NAMED = { name: DRIVER, node: process.versions.node, isBuilt: DRIVER === FOR_NODE_20 };
+const DRIVER_INFO = { name: DRIVER, node: process.versions.node, isBuilt: DRIVER === FOR_NODE_20 };
 
-function absentProblem(): Problem {
-  return { code: 'internal', ...noDriver(NAMED) };
+function buildMissingDriverProblem(): Problem {
+  return { code: 'internal', ...formatDriverMissing(DRIVER_INFO) };
 }
 
-/** npm could not build it, or built it for another Node.js. */
-function unfitProblem(path: string, error: unknown): Problem {
-  const home = path.slice(0, path.lastIndexOf(`${sep}node_modules${sep}`));
-  return { code: 'internal', ...unfitDriver(NAMED, reasonOf(error), home) };
+/** Describes a driver that npm failed to build, or built for a different Node.js version. */
+function buildIncompatibleDriverProblem(path: string, error: unknown): Problem {
+  const installDir = path.slice(0, path.lastIndexOf(`${sep}node_modules${sep}`));
+  return { code: 'internal', ...formatDriverIncompatible(DRIVER_INFO, formatLoadError(error), installDir) };
 }
 
-/** Node.js breaks its sentence into lines and goes on with advice that does not fit here. */
-function reasonOf(error: unknown): string {
+/**
+ * Extracts the first sentence of a load error. Node.js wraps the message over several lines and appends advice that
+ * does not apply here.
+ */
+function formatLoadError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   const [sentence = ''] = message.replace(/\s+/g, ' ').split(/(?<=\.) (?=[A-Z])/);
   return sentence.replace(/\.?$/, '.');

@@ -1,15 +1,17 @@
 /**
- * The chain's head beside the database, so that a cut tail or an older copy of the database is noticed at the next opening.
- * Owns `timeline-head.json` and `timeline-head-lost.json`, which keeps a mismatch until a person has removed it. Can't notice a
- * change of both files together: for that a head is kept elsewhere (log, export).
+ * Stores the head of the timeline's hash chain next to the database, so that a truncated timeline or an older copy of
+ * the database is detected on the next open. `timeline-head.json` holds the head. `timeline-head-lost.json` records a
+ * mismatch until an operator deletes it. Tampering with both the database and the head file is detectable only with a
+ * head saved elsewhere (the log or an export).
  *
- * The record is one fixed-length write in place, after the commit: a killed process leaves it whole and at worst one commit
- * behind, which is no mismatch. A rename per append would cost as much again as the commit itself.
+ * The head is updated after each commit with one fixed-length, in-place write. If the process is killed, the record
+ * stays intact and lags by at most one commit, which does not count as a mismatch. An atomic rename would double the
+ * cost of each append.
  */
 import { z } from 'zod';
 import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
-import { lostHead, type Mismatch } from '../../messages/storage.ts';
+import { formatTimelineHeadMismatch, type HeadMismatch } from '../../messages/storage.ts';
 import type { DataFiles } from './data-files.ts';
 import type { ChainHead } from './timeline.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -21,33 +23,33 @@ export interface HeadFile {
   close(): void;
 }
 
-/** Longest record: 16 digits, 64 hex characters and the JSON around them. */
+/** Fixed record size: room for a 16-digit sequence number, a 64-character hash and the JSON syntax. */
 const RECORD_BYTES = 128;
 
 const HEAD = z.object({ sequence: z.int(), hash: z.string() });
-const LOST_HEAD = z.object({
+const HEAD_MISMATCH = z.object({
   mismatch: z.enum(['ahead', 'differs', 'missing', 'unreadable']),
   noted: HEAD.nullable(),
   found: HEAD.nullable(),
 });
-type LostHead = z.infer<typeof LOST_HEAD>;
+type HeadMismatchError = z.infer<typeof HEAD_MISMATCH>;
 
 export interface HeadSource {
   readonly head: ChainHead | null;
   findHash(sequence: number): string | null;
 }
 
-/** Compares, keeps a mismatch for people, and opens the file for writing. */
+/** Compares the head file with the database, records any mismatch for the operator, and opens the file for writing. */
 export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
-  const lost = compare(files.head, source);
-  if (lost !== null) keepLost(files, lost);
+  const lost = compareHeadFile(files.head, source);
+  if (lost !== null) recordMismatch(files, lost);
   const descriptor = openSync(files.head, lost === null && source.head !== null ? 'r+' : 'w', 0o600);
   const file: HeadFile = {
     write(head) {
       try {
-        writeSync(descriptor, recordOf(head), 0);
+        writeSync(descriptor, formatHeadRecord(head), 0);
       } catch {
-        // The commit stands. A head that lags is no mismatch, and the next append writes it again.
+        // The commit has already succeeded. A lagging head is not a mismatch, and the next append rewrites it.
       }
     },
     close() {
@@ -58,42 +60,42 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
   return file;
 }
 
-/** For a database that was put there on purpose. */
-export function noteHead(files: DataFiles, head: ChainHead): void {
-  writeFileSync(files.head, recordOf(head), { mode: 0o600 });
+/** Overwrites the head file for a database that was replaced deliberately, as in a restore. */
+export function writeHeadFile(files: DataFiles, head: ChainHead): void {
+  writeFileSync(files.head, formatHeadRecord(head), { mode: 0o600 });
 }
 
-function recordOf({ sequence, hash }: ChainHead): string {
+function formatHeadRecord({ sequence, hash }: ChainHead): string {
   return `${JSON.stringify({ sequence, hash }).padEnd(RECORD_BYTES - 1)}\n`;
 }
 
 export function checkHeadFile(files: DataFiles): HeadCheck {
   const lost = readJson(files.lostHead);
   if (lost === 'absent') return { ok: true };
-  return { ok: false, problem: describeLost(files, LOST_HEAD.safeParse(lost).data ?? null) };
+  return { ok: false, problem: buildMismatchProblem(files, HEAD_MISMATCH.safeParse(lost).data ?? null) };
 }
 
 /**
- * The same question for a reader, who notes nothing down. The file is read before the database: a process that writes meanwhile
- * can only make it lag. A first record that was just being written shows at the second look.
+ * Checks the head without writing anything. The head file is read before the database, so a concurrent writer can only
+ * make it lag. A mismatch is checked twice, because the very first record may be in the middle of being written.
  */
-export function checkHeadBeside(files: DataFiles, lookAtDatabase: () => HeadSource): HeadCheck {
-  const kept = checkHeadFile(files);
-  if (!kept.ok) return kept;
-  const look = (): LostHead | null => {
+export function checkHeadReadOnly(files: DataFiles, readDatabaseHead: () => HeadSource): HeadCheck {
+  const recordedCheck = checkHeadFile(files);
+  if (!recordedCheck.ok) return recordedCheck;
+  const findMismatch = (): HeadMismatchError | null => {
     const value = readJson(files.head);
-    return compareValue(value, lookAtDatabase());
+    return compareValue(value, readDatabaseHead());
   };
-  const lost = look() === null ? null : look();
-  return lost === null ? { ok: true } : { ok: false, problem: describeLost(files, lost) };
+  const lost = findMismatch() === null ? null : findMismatch();
+  return lost === null ? { ok: true } : { ok: false, problem: buildMismatchProblem(files, lost) };
 }
 
-function compare(path: string, source: HeadSource): LostHead | null {
+function compareHeadFile(path: string, source: HeadSource): HeadMismatchError | null {
   return compareValue(readJson(path), source);
 }
 
-function compareValue(value: unknown, source: HeadSource): LostHead | null {
-  const lost = (mismatch: Mismatch['of'], noted: ChainHead | null): LostHead => ({
+function compareValue(value: unknown, source: HeadSource): HeadMismatchError | null {
+  const lost = (mismatch: HeadMismatch['of'], noted: ChainHead | null): HeadMismatchError => ({
     mismatch,
     noted,
     found: source.head,
@@ -105,16 +107,16 @@ function compareValue(value: unknown, source: HeadSource): LostHead | null {
   return source.findHash(noted.sequence) === noted.hash ? null : lost('differs', noted);
 }
 
-/** The first mismatch stays: a later one is its consequence. */
-function keepLost(files: DataFiles, lost: LostHead): void {
+/** Records a mismatch unless one is already recorded. Later mismatches are consequences of the first. */
+function recordMismatch(files: DataFiles, lost: HeadMismatchError): void {
   if (readJson(files.lostHead) !== 'absent') return;
   writeFileSync(files.lostHead, `${JSON.stringify(lost)}\n`, { mode: 0o600 });
 }
 
-function describeLost({ directory, lostHead: note }: DataFiles, lost: LostHead | null): Problem {
+function buildMismatchProblem({ directory, lostHead: note }: DataFiles, lost: HeadMismatchError | null): Problem {
   const mismatch =
     lost === null ? null : { of: lost.mismatch, noted: lost.noted?.sequence ?? 0, found: lost.found?.sequence ?? 0 };
-  return { code: 'data-corrupt', ...lostHead(directory, mismatch, note) };
+  return { code: 'data-corrupt', ...formatTimelineHeadMismatch(directory, mismatch, note) };
 }
 
 function readJson(path: string): unknown {

@@ -1,22 +1,30 @@
 /**
- * Incidents as rows, and their changes as bodies of one transaction. Owns one open incident per cluster, the reopening within the
- * grace time, and where an incident's cards hang; which change may follow which is the domain's.
+ * Stores incidents. Each write function runs inside the caller's transaction. This module enforces one open incident
+ * per cluster, reopens an incident within the grace period, and attaches cards to incidents. The domain layer defines
+ * the valid state transitions.
  */
 import type { ClusterName, IncidentId, RunId } from '../../domain/common/ids.ts';
-import { applyChange } from '../../domain/incident/incident-machine.ts';
-import { belongingOf, newIncident, openedEntry, withLeadUp } from '../../domain/incident/incident.ts';
+import { transitionIncident } from '../../domain/incident/incident-machine.ts';
+import { matchIncident, createIncident, buildOpenedEntry, withLeadUp } from '../../domain/incident/incident.ts';
 import type {
   Incident,
   IncidentOrigin,
   IncidentSeverity,
   IncidentState,
-  Moment,
+  Attribution,
 } from '../../domain/incident/incident.ts';
-import { leadUpTo, type Because, type Opening } from '../../domain/incident/lead-up.ts';
+import { findLeadUp, type IncidentCause, type IncidentOpening } from '../../domain/incident/lead-up.ts';
 import type { Platform } from '../../domain/policy/person.ts';
-import type { Card, IncidentChanged, NewCard, OpenedIncident, OpenIncident, Store } from '../../ports/store.ts';
-import { entryInWords } from '../../messages/entries.ts';
-import { bumpIncidentCards, insertCard, listCardsOf } from './cards.ts';
+import type {
+  Card,
+  IncidentChangeResult,
+  NewCard,
+  OpenIncidentResult,
+  OpenIncidentRequest,
+  Store,
+} from '../../ports/store.ts';
+import { addEntryText } from '../../messages/entries.ts';
+import { bumpIncidentCards, insertCard, listCardsBySubject } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { insertEntries, listEntries } from './timeline.ts';
 
@@ -47,7 +55,7 @@ export function findIncidentRow(connection: Connection, id: IncidentId): Inciden
   return selectIncidents(connection, 'WHERE id = ?', id)[0] ?? null;
 }
 
-export function findOpen(connection: Connection, cluster: ClusterName): Incident | null {
+export function findOpenIncidentRow(connection: Connection, cluster: ClusterName): Incident | null {
   return selectIncidents(connection, `WHERE cluster = ? AND state <> 'resolved'`, cluster)[0] ?? null;
 }
 
@@ -64,52 +72,56 @@ export function listIncidentRows(
   return selectIncidents(connection, `${filter} ORDER BY opened_at DESC, ordinal DESC LIMIT ?`, ...values);
 }
 
-export function openOrJoin(connection: Connection, open: OpenIncident): OpenedIncident {
+export function openOrJoinIncident(connection: Connection, open: OpenIncidentRequest): OpenIncidentResult {
   const opened = openRow(connection, open);
   for (const card of [open.card, ...(open.mirrors ?? [])]) addIncidentCard(connection, opened.incident.id, card);
   return opened;
 }
 
-function openRow(connection: Connection, { incident: wanted, graceMs, because }: OpenIncident): OpenedIncident {
+function openRow(
+  connection: Connection,
+  { incident: wanted, graceMs, because }: OpenIncidentRequest,
+): OpenIncidentResult {
   const newest = 'WHERE cluster = ? ORDER BY resolved_at DESC, ordinal DESC LIMIT 1';
   const last = selectIncidents(connection, newest, wanted.cluster)[0] ?? null;
-  const belongs = belongingOf(wanted, { open: findOpen(connection, wanted.cluster), last }, graceMs);
-  if (belongs.kind === 'joins') return { kind: 'joined', incident: belongs.incident };
-  if (belongs.kind === 'reopens') {
-    const { incident, ...change } = { ...belongs, kind: 'reopen' as const };
+  const assignment = matchIncident(wanted, { open: findOpenIncidentRow(connection, wanted.cluster), last }, graceMs);
+  if (assignment.kind === 'joins') return { kind: 'joined', incident: assignment.incident };
+  if (assignment.kind === 'reopens') {
+    const { incident, ...change } = { ...assignment, kind: 'reopen' as const };
     return {
       kind: 'reopened',
-      incident: alter(connection, { incident: incident.id, change, moment: wanted.opened }, because).incident,
+      incident: storeIncidentChange(connection, { incident: incident.id, change, moment: wanted.opened }, because)
+        .incident,
     };
   }
-  const made = newIncident(wanted);
-  const led = leadUp(connection, made, { at: made.opened.at, because: because ?? null });
-  insertIncident(connection, made);
-  insertEntries(connection, [entryInWords(openedEntry(made, led))], made.opened.at);
-  return { kind: 'opened', incident: made };
+  const created = createIncident(wanted);
+  const leadUpSequences = findLeadUpEntries(connection, created, { at: created.opened.at, because: because ?? null });
+  insertIncident(connection, created);
+  insertEntries(connection, [addEntryText(buildOpenedEntry(created, leadUpSequences))], created.opened.at);
+  return { kind: 'opened', incident: created };
 }
 
-/** Entries of a cluster, from the newest, among which those are looked for that led to an incident. */
-const LEAD_ENTRIES = 5_000;
+/** How many of a cluster's newest timeline entries are searched for the events that led up to an incident. */
+const LEAD_UP_SEARCH_LIMIT = 5_000;
 
-function leadUp(
+function findLeadUpEntries(
   connection: Connection,
   { id, cluster }: Pick<Incident, 'id' | 'cluster'>,
-  opening: Pick<Opening, 'at' | 'because'>,
+  opening: Pick<IncidentOpening, 'at' | 'because'>,
 ): readonly number[] {
-  return leadUpTo(listEntries(connection, { cluster, limit: LEAD_ENTRIES }), { incident: id, ...opening });
+  return findLeadUp(listEntries(connection, { cluster, limit: LEAD_UP_SEARCH_LIMIT }), { incident: id, ...opening });
 }
 
-export function alter(
+export function storeIncidentChange(
   connection: Connection,
   input: Parameters<Store['changeIncident']>[0],
-  because: Because | null = null,
-): IncidentChanged {
+  because: IncidentCause | null = null,
+): IncidentChangeResult {
   const before = findIncidentRow(connection, input.incident);
   if (before === null) throw new Error(`no incident ${input.incident} in the store`);
-  const changed = applyChange(before, input.change, input.moment);
+  const changed = transitionIncident(before, input.change, input.moment);
   if (!changed.ok) return { kind: 'refused', incident: before };
-  const holder = findOpen(connection, before.cluster);
+  const holder = findOpenIncidentRow(connection, before.cluster);
   if (holder !== null && holder.id !== before.id) return { kind: 'held', incident: before, holder };
   const { incident, entry } = changed.value;
   connection.run(
@@ -119,33 +131,37 @@ export function alter(
     incident.severity,
     incident.state,
     incident.lead,
-    ...columnsOf(incident.acknowledged),
-    ...columnsOf(incident.mitigated),
-    ...columnsOf(incident.resolved),
+    ...toEventColumns(incident.acknowledged),
+    ...toEventColumns(incident.mitigated),
+    ...toEventColumns(incident.resolved),
     incident.reopens,
     incident.summary,
     incident.id,
   );
-  const led = input.change.kind === 'reopen' ? leadUp(connection, before, { at: input.moment.at, because }) : [];
-  insertEntries(connection, [entryInWords(withLeadUp(entry, led))], input.moment.at);
+  const leadUpSequences =
+    input.change.kind === 'reopen' ? findLeadUpEntries(connection, before, { at: input.moment.at, because }) : [];
+  insertEntries(connection, [addEntryText(withLeadUp(entry, leadUpSequences))], input.moment.at);
   bumpIncidentCards(connection, incident.id);
   return { kind: 'changed', incident };
 }
 
-/** A card of the run under that of its incident in the same channel, if everybody sees it. */
-export function underIncident(connection: Connection, incident: IncidentId, card: NewCard): NewCard {
+/**
+ * Threads a run's card under its incident's card in the same channel, unless the run's card is private or already has a
+ * parent.
+ */
+export function threadUnderIncident(connection: Connection, incident: IncidentId, card: NewCard): NewCard {
   if (card.parent !== null || card.address.user !== null) return card;
   const parent = findCardIn(connection, incident, card.address);
   return parent === undefined ? card : { ...card, parent: parent.id };
 }
 
-function addIncidentCard(connection: Connection, incident: IncidentId, card: OpenIncident['card']): void {
+function addIncidentCard(connection: Connection, incident: IncidentId, card: OpenIncidentRequest['card']): void {
   if (card === null || findCardIn(connection, incident, card.address) !== undefined) return;
   insertCard(connection, { id: card.id, subject: { kind: 'incident', incident }, address: card.address, parent: null });
 }
 
 function findCardIn(connection: Connection, incident: IncidentId, address: Card['address']): Card | undefined {
-  return listCardsOf(connection, { kind: 'incident', incident }).find(
+  return listCardsBySubject(connection, { kind: 'incident', incident }).find(
     (card) =>
       card.address.platform === address.platform &&
       card.address.channel === address.channel &&
@@ -174,11 +190,11 @@ function insertIncident(connection: Connection, incident: Incident): void {
   );
 }
 
-function columnsOf(moment: Moment | null): readonly [number | null, string | null] {
-  return [moment?.at ?? null, moment?.by ?? null];
+function toEventColumns(event: Attribution | null): readonly [number | null, string | null] {
+  return [event?.at ?? null, event?.by ?? null];
 }
 
-/** `tail` is fixed SQL of this file, never a user's text. */
+/** `tail` must be static SQL from this file, never user input. */
 function selectIncidents(
   connection: Connection,
   tail: string,
@@ -200,15 +216,15 @@ function toIncident(connection: Connection, row: IncidentRow): Incident {
     origin: row.origin,
     place: { platform: row.platform, channel: row.channel, thread: row.thread },
     opened: { at: row.opened_at, by: row.opened_by },
-    acknowledged: toMoment(row.acknowledged_at, row.acknowledged_by),
-    mitigated: toMoment(row.mitigated_at, row.mitigated_by),
-    resolved: toMoment(row.resolved_at, row.resolved_by),
+    acknowledged: toIncidentEvent(row.acknowledged_at, row.acknowledged_by),
+    mitigated: toIncidentEvent(row.mitigated_at, row.mitigated_by),
+    resolved: toIncidentEvent(row.resolved_at, row.resolved_by),
     reopens: row.reopens,
     summary: row.summary,
     runs: runs.map(({ id }) => id),
   };
 }
 
-function toMoment(at: number | null, by: string | null): Moment | null {
+function toIncidentEvent(at: number | null, by: string | null): Attribution | null {
   return at === null || by === null ? null : { at, by };
 }

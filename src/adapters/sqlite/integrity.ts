@@ -1,10 +1,10 @@
-/** Checks of a whole database. The timeline's hash chain is checked by `audit.ts`. */
+/** Whole-database integrity checks. `audit.ts` verifies the timeline's hash chain. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Connection } from './connection.ts';
 import { isSqliteError } from './driver.ts';
 import { requireRunRow } from './run-rows.ts';
 
-/** SQLite's first complaint about any page, row or index; null if it has none. */
+/** Returns the first problem that SQLite finds in any page, row or index, or null. */
 export function checkIntegrity(connection: Connection): string | null {
   try {
     const verdict = connection.select<{ integrity_check: string }>('PRAGMA integrity_check(1)').get()?.integrity_check;
@@ -15,14 +15,18 @@ export function checkIntegrity(connection: Connection): string | null {
   }
 }
 
-/** Without a step's output, in which any byte may occur, and without the timeline, which its hash chain protects. */
+/**
+ * Lists all text columns except step output, which may contain any byte, and the timeline, which its hash chain
+ * protects.
+ */
 const TEXT_COLUMNS = `SELECT tables.name AS "table", columns.name AS "column"
   FROM sqlite_schema AS tables, pragma_table_info(tables.name) AS columns
   WHERE tables.type = 'table' AND columns.type = 'TEXT' AND tables.name <> 'timeline' AND columns.name <> 'output'`;
 
 /**
- * For a database of the current format: false if a row has lost its parent or part of its content. SQLite has no checksums, so it does not
- * notice when the last page of a long value is zeroed. Throws if a run cannot be read.
+ * Returns false if a row has a dangling foreign key or a text value that ends in a zero byte. SQLite has no checksums,
+ * so it does not notice when the last page of a long value is zeroed. Requires the current database format. Throws if a
+ * run cannot be read.
  */
 export function isContentComplete(connection: Connection): boolean {
   if (connection.select('PRAGMA foreign_key_check').get() !== undefined) return false;

@@ -1,9 +1,9 @@
 /**
- * The database's format, step by step: `MIGRATIONS[n]` leads from version n to n + 1 (`user_version`). A released step never
- * changes; a new format is a new step at the end. Owns SQL text only.
+ * Database schema migrations: `MIGRATIONS[n]` upgrades `user_version` n to n + 1. Never edit a released migration.
+ * Append a new one instead.
  *
- * The timeline has one index beside its key: each more is a page more in every durable append, and a cluster's entries are read
- * from the newest backwards anyway.
+ * The timeline has few indexes on purpose: each index adds a page write to every durable append, and a cluster's
+ * entries are read newest first anyway.
  */
 const VERSION_1 = `
 CREATE TABLE run (
@@ -120,7 +120,10 @@ CREATE INDEX delivery_by_time ON delivery (at);
 CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID;
 `;
 
-/** Incidents, what only some timeline entries have, and cards that show an incident (a CHECK can't be changed in place). */
+/**
+ * Adds incidents, optional timeline columns, and incident cards. The `card` table is rebuilt because a CHECK constraint
+ * cannot be altered.
+ */
 const VERSION_2 = `
 CREATE TABLE incident (
   ordinal INTEGER PRIMARY KEY,
@@ -191,12 +194,13 @@ CREATE INDEX card_by_message ON card (external_id) WHERE external_id IS NOT NULL
 CREATE INDEX card_behind ON card (ordinal) WHERE delivered_revision < revision AND gone_because IS NULL;
 `;
 
-/** Entries that led to an incident, named by the one that opens it. */
+/** Adds `includes`, with which the entry that opens an incident lists the entries that led up to it. */
 const VERSION_3 = 'ALTER TABLE timeline ADD COLUMN includes TEXT;';
 
 /**
- * Cards were given up at refusals that pass or can be mended: the bot not invited yet, one failed edit. What stands in a chat is brought
- * up to date; what was never posted is posted if its run or incident is not over, as it would be by now. Deleted messages stay so.
+ * Retries cards that earlier versions abandoned after temporary or fixable errors, such as a bot that was not yet
+ * invited or one failed edit. Posted messages are updated. Unposted cards are posted if their run or incident is still
+ * open. Deleted messages are not restored.
  */
 const VERSION_4 = `
 UPDATE card SET gone_because = NULL, attempts = 0, not_before = 0
@@ -210,8 +214,8 @@ WHERE gone_because IS NOT NULL AND delivered_revision < revision
 `;
 
 /**
- * A run can end `accepted`, and a step knows on whose word it counts as done. The list of states is a CHECK of its column, and other
- * tables refer to this one: so the column is made anew, not the table.
+ * Adds the run state `accepted` and `step.taken_by`, the user who marked a step as done. The list of states is a column
+ * CHECK constraint, and other tables reference `run`, so the column is recreated instead of the table.
  */
 const VERSION_5 = `
 DROP INDEX run_active;
@@ -230,8 +234,8 @@ UPDATE step SET taken_by = substr(note, length('taken as done by ') + 1) WHERE s
 `;
 
 /**
- * What became of a step, why a run stands where it does and what an entry tells, as JSON of codes and values. The texts that older rows
- * have stay in their columns.
+ * Adds the `says` columns: step results, run explanations and timeline payloads as JSON codes and values. Older rows
+ * keep their text in the existing columns.
  */
 const VERSION_6 = `
 ALTER TABLE step ADD COLUMN says TEXT;
@@ -240,8 +244,8 @@ ALTER TABLE timeline ADD COLUMN says TEXT;
 `;
 
 /**
- * The beginning of the timeline can be archived: what stands in a file may go, and nothing else. The indexes are for the foreign keys of
- * what goes.
+ * Allows timeline entries to be deleted once they are archived, and only then. The new indexes support the foreign key
+ * checks for the deleted rows.
  */
 const VERSION_7 = `
 DROP TRIGGER timeline_no_delete;
@@ -262,5 +266,5 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_7,
 ];
 
-/** `application_id` of the file, "LkSt": another program's database is never migrated. */
+/** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */
 export const APPLICATION_ID = 0x4c6b5374;

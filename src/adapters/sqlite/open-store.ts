@@ -1,48 +1,61 @@
 /**
- * Opens a data directory as the durable store: lock, files, format, head, in this order. Owns the assembly; every method of the
- * port is one transaction of the functions beside this file. The only module of this folder that others import.
+ * Opens a data directory as the durable `Store`. In order, it acquires the lock, creates the files, migrates the
+ * database and checks the head file. Each method of the store runs as one transaction, implemented by the other modules
+ * in this folder.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Store } from '../../ports/store.ts';
-import { archive, type ArchiveOutcome, type ArchiveRequest } from './archive.ts';
-import { auditOver, type Audit } from './audit.ts';
+import { archiveTimeline, type ArchiveOutcome, type ArchiveRequest } from './archive.ts';
+import { createAudit, type Audit } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
-import { dataFiles, leaveToOwner, prepareDirectory, preparePrivateFile, type DataFiles } from './data-files.ts';
-import { takeDirectoryLock, type DirectoryLock } from './directory-lock.ts';
+import {
+  getDataFiles,
+  chownToDirectoryOwner,
+  prepareDirectory,
+  preparePrivateFile,
+  type DataFiles,
+} from './data-files.ts';
+import { acquireDirectoryLock, type DirectoryLock } from './directory-lock.ts';
 import { openHeadFile, type HeadFile } from './head-file.ts';
 import { countRuns, type RunCount } from './runs.ts';
-import { describeStorageError } from './sqlite-problem.ts';
-import { storeOver } from './store-over.ts';
+import { toStorageProblem } from './sqlite-problem.ts';
+import { createStoreMethods } from './store-over.ts';
 import { findHash, findHead } from './timeline.ts';
 
-export interface OpenStore {
+export interface OpenStoreOptions {
   readonly dataDir: string;
-  /** What a person would type to start this process; shown to whoever finds the directory in use. */
+  /** The command that started this process. It is shown to anyone who finds the directory in use. */
   readonly command: string;
   readonly clock: Pick<Clock, 'nowMs'>;
-  /** Version of Lockstep, kept in the database so that an older one can name it. */
+  /**
+   * The Lockstep version. It is saved in the database so that an older Lockstep can report which version wrote the
+   * data.
+   */
   readonly codeVersion?: string;
-  /** How long a process that is just ending is waited for, in ms. Default 1000. */
+  /** How long to wait for an exiting process to release the directory lock, in ms. Defaults to 1000. */
   readonly lockWaitMs?: number;
-  /** Upper bound of the database in pages, to provoke a full disk in tests. */
+  /** Maximum database size in pages. Tests use it to simulate a full disk. */
   readonly maxPageCount?: number;
 }
 
 export interface SqliteStore extends Store, Audit {
   readonly dataDir: string;
-  /** All runs, without reading their plans. */
+  /** Counts all runs by strategy and state without loading their plans. */
   countRuns(): readonly RunCount[];
-  /** Moves the oldest part of the timeline into a file, with what it tells of. One part at a time: ask again until there is nothing. */
+  /**
+   * Moves one batch of the oldest timeline entries, with their runs and incidents, into an archive file. Call it
+   * repeatedly until it returns `nothing`.
+   */
   archive(request: ArchiveRequest): Promise<ArchiveOutcome>;
 }
 
-export function openStore(options: OpenStore): Result<SqliteStore, Problem> {
-  const files = dataFiles(options.dataDir);
+export function openStore(options: OpenStoreOptions): Result<SqliteStore, Problem> {
+  const files = getDataFiles(options.dataDir);
   try {
     prepareDirectory(files);
-    const lock = takeDirectoryLock({
+    const lock = acquireDirectoryLock({
       files,
       command: options.command,
       nowMs: options.clock.nowMs(),
@@ -50,11 +63,11 @@ export function openStore(options: OpenStore): Result<SqliteStore, Problem> {
     });
     return lock.ok ? openLocked(options, files, lock.value) : lock;
   } catch (error) {
-    return err(describeStorageError(error, options.dataDir));
+    return err(toStorageProblem(error, options.dataDir));
   }
 }
 
-function openLocked(options: OpenStore, files: DataFiles, lock: DirectoryLock): Result<SqliteStore, Problem> {
+function openLocked(options: OpenStoreOptions, files: DataFiles, lock: DirectoryLock): Result<SqliteStore, Problem> {
   let connection: Connection | null = null;
   try {
     preparePrivateFile(files.database);
@@ -64,10 +77,10 @@ function openLocked(options: OpenStore, files: DataFiles, lock: DirectoryLock): 
       return opened;
     }
     connection = opened.value;
-    noteVersion(connection, options.codeVersion);
+    recordCodeVersion(connection, options.codeVersion);
     const headFile = openHead(files, connection);
-    leaveToOwner(files);
-    return ok(assemble({ files, connection, headFile, lock }));
+    chownToDirectoryOwner(files);
+    return ok(assembleStore({ files, connection, headFile, lock }));
   } catch (error) {
     connection?.close();
     lock.release();
@@ -75,12 +88,12 @@ function openLocked(options: OpenStore, files: DataFiles, lock: DirectoryLock): 
   }
 }
 
-function noteVersion(connection: Connection, version: string | undefined): void {
+function recordCodeVersion(connection: Connection, version: string | undefined): void {
   if (version === undefined) return;
   const key = 'lockstep-version';
   const sql = 'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value';
-  const known = connection.select<{ value: string }>('SELECT value FROM meta WHERE key = ?').get(key)?.value;
-  if (known !== version) connection.commit(() => connection.run(sql, key, version));
+  const stored = connection.select<{ value: string }>('SELECT value FROM meta WHERE key = ?').get(key)?.value;
+  if (stored !== version) connection.commit(() => connection.run(sql, key, version));
 }
 
 function openHead(files: DataFiles, connection: Connection): HeadFile {
@@ -90,23 +103,23 @@ function openHead(files: DataFiles, connection: Connection): HeadFile {
   });
 }
 
-interface Parts {
+interface StoreParts {
   readonly files: DataFiles;
   readonly connection: Connection;
   readonly headFile: HeadFile;
   readonly lock: DirectoryLock;
 }
 
-function assemble({ files, connection, headFile, lock }: Parts): SqliteStore {
+function assembleStore({ files, connection, headFile, lock }: StoreParts): SqliteStore {
   let isOpen = true;
-  const store = storeOver(connection, headFile);
+  const store = createStoreMethods(connection, headFile);
   return {
     ...store,
-    ...auditOver(connection, files),
+    ...createAudit(connection, files),
     dataDir: files.directory,
     countRuns: () => connection.read(() => countRuns(connection)),
     async archive(request) {
-      const outcome = await archive(connection, files, request);
+      const outcome = await archiveTimeline(connection, files, request);
       const head = connection.read(() => findHead(connection));
       if (head !== null) headFile.write(head);
       return outcome;

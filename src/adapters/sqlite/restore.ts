@@ -1,79 +1,88 @@
 /**
- * Replaces the database with a backup. The backup is copied into a staging folder, migrated, checked and prepared there. Only then is it
- * swapped in, so a failure changes nothing. What it replaces is set aside with its write-ahead log: a log that stayed beside another
- * database would be written into it (https://www.sqlite.org/howtocorrupt.html).
+ * Replaces the database with a backup. The backup is copied to a staging directory, where it is migrated, checked and
+ * prepared. It is swapped in only afterward, so a failure changes nothing. The previous database is moved aside
+ * together with its write-ahead log, because SQLite would replay a leftover log into the new database
+ * (https://www.sqlite.org/howtocorrupt.html).
  */
 import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { StoreError, type Store } from '../../ports/store.ts';
-import { COPY_FAULTS } from '../../messages/storage.ts';
-import { auditOver } from './audit.ts';
+import { BACKUP_ERRORS } from '../../messages/storage.ts';
+import { createAudit } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
-import { checkCopy, copyDatabase, foreignProblem, syncPath } from './copies.ts';
-import { dataFiles, leaveToOwner, prepareDirectory, preparePrivateFile, type DataFiles } from './data-files.ts';
-import { takeDirectoryLock } from './directory-lock.ts';
-import { noteHead } from './head-file.ts';
+import { checkBackupFile, copyDatabase, buildInvalidBackupProblem, syncPath } from './copies.ts';
+import {
+  getDataFiles,
+  chownToDirectoryOwner,
+  prepareDirectory,
+  preparePrivateFile,
+  type DataFiles,
+} from './data-files.ts';
+import { acquireDirectoryLock } from './directory-lock.ts';
+import { writeHeadFile } from './head-file.ts';
 import { isContentComplete } from './integrity.ts';
-import { describeStorageError } from './sqlite-problem.ts';
-import { storeOver } from './store-over.ts';
+import { toStorageProblem } from './sqlite-problem.ts';
+import { createStoreMethods } from './store-over.ts';
 
-interface Restore<T> {
+interface RestoreRequest<T> {
   readonly from: string;
   readonly dataDir: string;
   readonly command: string;
   readonly nowMs: number;
-  /** Changes the checked copy before it becomes the database, so that no crash can come between the two. */
+  /**
+   * Modifies the checked copy before it is swapped in, so that a crash cannot leave a restored but unprepared database.
+   */
   readonly prepare: (store: Omit<Store, 'close'>) => Promise<T>;
 }
 
-interface Restored<T> {
-  /** The folder with the previous data; null if there was none. */
+interface RestoreResult<T> {
+  /** The directory that holds the previous data, or null if there was none. */
   readonly aside: string | null;
   readonly prepared: T;
 }
 
-export async function restoreDatabase<T>(request: Restore<T>): Promise<Result<Restored<T>, Problem>> {
+export async function restoreDatabase<T>(request: RestoreRequest<T>): Promise<Result<RestoreResult<T>, Problem>> {
   const { from, dataDir, command, nowMs } = request;
-  const files = dataFiles(dataDir);
-  const staging = dataFiles(join(dataDir, 'restoring'));
-  if (!existsSync(from)) return err({ code: 'bad-argument', ...COPY_FAULTS.missing(from) });
+  const files = getDataFiles(dataDir);
+  const staging = getDataFiles(join(dataDir, 'restoring'));
+  if (!existsSync(from)) return err({ code: 'bad-argument', ...BACKUP_ERRORS.missing(from) });
   try {
-    const verdict = checkCopy(from);
+    const verdict = checkBackupFile(from);
     if (!verdict.ok) return verdict;
-    if (!verdict.value.ok) return err(brokenProblem(from));
+    if (!verdict.value.ok) return err(buildBrokenChainProblem(from));
     prepareDirectory(files);
-    const lock = takeDirectoryLock({ files, command, nowMs, waitMs: 1000 });
+    const lock = acquireDirectoryLock({ files, command, nowMs, waitMs: 1000 });
     if (!lock.ok) return lock;
     try {
-      const prepared = await stage(request, staging);
-      return prepared.ok ? ok({ aside: swap(staging, files, nowMs), prepared: prepared.value }) : prepared;
+      const prepared = await stageBackup(request, staging);
+      return prepared.ok ? ok({ aside: swapFiles(staging, files, nowMs), prepared: prepared.value }) : prepared;
     } finally {
       rmSync(staging.directory, { recursive: true, force: true });
       lock.value.release();
-      leaveToOwner(files);
+      chownToDirectoryOwner(files);
     }
   } catch (error) {
-    return err(error instanceof StoreError ? error.problem : describeStorageError(error, dataDir));
+    return err(error instanceof StoreError ? error.problem : toStorageProblem(error, dataDir));
   }
 }
 
-async function stage<T>({ from, prepare }: Restore<T>, staging: DataFiles): Promise<Result<T, Problem>> {
+async function stageBackup<T>({ from, prepare }: RestoreRequest<T>, staging: DataFiles): Promise<Result<T, Problem>> {
   rmSync(staging.directory, { recursive: true, force: true });
   prepareDirectory(staging);
   preparePrivateFile(staging.database);
   copyDatabase(from, staging.database);
   const opened = openConnection({ files: staging, maxPageCount: null });
-  if (!opened.ok) return err(foreignProblem(from));
+  if (!opened.ok) return err(buildInvalidBackupProblem(from));
   const connection = opened.value;
   try {
-    if (!isReadable(connection)) return err(foreignProblem(from));
-    const prepared = await prepare(storeOver(connection, { write: () => undefined, close: () => undefined }));
-    const verdict = auditOver(connection, staging).auditVerify();
-    if (!verdict.ok) return err(brokenProblem(from));
-    if (verdict.head !== null) noteHead(staging, verdict.head);
-    // Only the main file is moved. Closing would do this too, but without reporting a full disk.
+    if (!isReadable(connection)) return err(buildInvalidBackupProblem(from));
+    const prepared = await prepare(createStoreMethods(connection, { write: () => undefined, close: () => undefined }));
+    const verdict = createAudit(connection, staging).auditVerify();
+    if (!verdict.ok) return err(buildBrokenChainProblem(from));
+    if (verdict.head !== null) writeHeadFile(staging, verdict.head);
+    // Checkpoint because only the main file is moved. Closing also checkpoints, but would not report a full disk.
     connection.select('PRAGMA wal_checkpoint(TRUNCATE)').get();
     return ok(prepared);
   } finally {
@@ -89,10 +98,14 @@ function isReadable(connection: Connection): boolean {
   }
 }
 
-/** Returns the folder with the previous files. If a move fails, those before it are undone. */
-function swap(staging: DataFiles, files: DataFiles, nowMs: number): string | null {
+/**
+ * Swaps in the staged files and returns the directory that holds the previous ones. If a rename fails, the earlier
+ * renames are reverted.
+ */
+function swapFiles(staging: DataFiles, files: DataFiles, nowMs: number): string | null {
   const { database, head, lostHead } = files;
-  // The head leaves last and arrives first: a start that finds one without its database says so, and continues no run.
+  // The head file is moved out after the database and moved in before it. After a crash in between, startup finds a
+  // head without its database, reports the mismatch and resumes no run.
   const previous = [`${database}-wal`, `${database}-shm`, database, head, lostHead].filter((path) => existsSync(path));
   const fresh = [staging.head, staging.database].filter((path) => existsSync(path));
   const aside = join(files.directory, `before-restore-${new Date(nowMs).toISOString().replaceAll(':', '')}`);
@@ -108,7 +121,7 @@ function swap(staging: DataFiles, files: DataFiles, nowMs: number): string | nul
     throw error;
   }
   syncPath(files.directory);
-  leaveToOwner(files, aside);
+  chownToDirectoryOwner(files, aside);
   return previous.length > 0 ? aside : null;
 }
 
@@ -123,6 +136,6 @@ function moveAll(moves: readonly { readonly from: string; readonly to: string }[
   }
 }
 
-function brokenProblem(path: string): Problem {
-  return { code: 'data-corrupt', ...COPY_FAULTS.broken(path) };
+function buildBrokenChainProblem(path: string): Problem {
+  return { code: 'data-corrupt', ...BACKUP_ERRORS.broken(path) };
 }

@@ -1,14 +1,14 @@
 /**
- * Runs as rows: columns for what is queried, JSON for plan and compiled texts, steps and approvals in tables of their own. Owns
- * the mapping and the inserts; which change may follow which is decided by the callers.
+ * Maps runs to and from database rows. Queried fields are columns, the plan and compiled scripts are JSON, and steps
+ * and approvals have their own tables. Callers are responsible for validating state transitions.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
-import { olderExplanation, olderNote } from '../../domain/timeline/older-texts.ts';
+import { parseLegacyExplanation, parseLegacyStepNote } from '../../domain/timeline/older-texts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import type { StepSays } from '../../domain/message-params/step.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { StepNote } from '../../domain/message-params/step.ts';
 import type { Connection } from './connection.ts';
 
 interface RunRow {
@@ -26,7 +26,7 @@ interface RunRow {
   readonly expires_at: number;
   readonly started_at: number | null;
   readonly ended_at: number | null;
-  /** Of an older format. */
+  /** Legacy plain-text explanation. Newer rows use `says`. */
   readonly explanation: string | null;
   readonly says: string | null;
   readonly resumes: number;
@@ -43,7 +43,7 @@ interface StepRow {
   readonly started_at: number | null;
   readonly ended_at: number | null;
   readonly exit_code: number | null;
-  /** Of an older format. */
+  /** Legacy plain-text note. Newer rows use `says`. */
   readonly note: string | null;
   readonly says: string | null;
   readonly output: string | null;
@@ -63,14 +63,14 @@ export function findRunRow(connection: Connection, id: RunId): Run | null {
   return row === undefined ? null : toRun(connection, row);
 }
 
-/** A run that a caller already holds must be there: a missing one is a bug. */
+/** Loads a run that the caller knows to exist. A missing run is a bug and throws. */
 export function requireRunRow(connection: Connection, id: RunId): Run {
   const run = findRunRow(connection, id);
   if (run === null) throw new Error(`no run ${id} in the store`);
   return run;
 }
 
-/** `tail` is fixed SQL of this folder (WHERE, ORDER BY, LIMIT), never a user's text. */
+/** `tail` (WHERE, ORDER BY, LIMIT) must be static SQL from this folder, never user input. */
 export function selectRuns(
   connection: Connection,
   tail: string,
@@ -101,7 +101,7 @@ export function insertRun(connection: Connection, run: Run): void {
     run.expiresAt,
     run.startedAt,
     run.endedAt,
-    jsonOf(run.explanation),
+    toNullableJson(run.explanation),
     run.resumes,
     run.codeVersion,
     run.incident,
@@ -124,7 +124,7 @@ function insertStep(connection: Connection, run: RunId, ordinal: number, step: S
     step.startedAt,
     step.endedAt,
     step.exitCode,
-    jsonOf(step.note),
+    toNullableJson(step.note),
     step.output,
     step.takenBy ?? null,
   );
@@ -164,7 +164,7 @@ function toRun(connection: Connection, row: RunRow): Run {
     endedAt: row.ended_at,
     approvals: approvals.map(toApproval),
     steps: steps.map(toStep),
-    explanation: explanationOf(row),
+    explanation: parseExplanation(row),
     resumes: row.resumes,
     codeVersion: row.code_version,
     incident: row.incident,
@@ -172,7 +172,10 @@ function toRun(connection: Connection, row: RunRow): Run {
   };
 }
 
-/** Only what `insertRun` wrote comes back; a file changed by hand is not checked again here. */
+/**
+ * Parses JSON that Lockstep stored itself. The value is not validated, so manual edits to the database go undetected
+ * here.
+ */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the type that it stored
 function fromJson<Stored>(text: string): Stored {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- see above
@@ -188,24 +191,24 @@ function toStep(row: StepRow): StepRecord {
     startedAt: row.started_at,
     endedAt: row.ended_at,
     exitCode: row.exit_code,
-    note: noteOf(row),
+    note: parseStepNote(row),
     output: row.output,
     ...(row.taken_by === null ? {} : { takenBy: row.taken_by }),
   };
 }
 
-export function jsonOf(says: StepSays | readonly RunSays[] | null): string | null {
-  return says === null ? null : JSON.stringify(says);
+export function toNullableJson(payload: StepNote | readonly RunEvent[] | null): string | null {
+  return payload === null ? null : JSON.stringify(payload);
 }
 
-function explanationOf({ says, explanation, state }: RunRow): readonly RunSays[] | null {
-  if (says !== null) return fromJson<readonly RunSays[]>(says);
-  return explanation === null ? null : olderExplanation(explanation, state);
+function parseExplanation({ says, explanation, state }: RunRow): readonly RunEvent[] | null {
+  if (says !== null) return fromJson<readonly RunEvent[]>(says);
+  return explanation === null ? null : parseLegacyExplanation(explanation, state);
 }
 
-function noteOf({ says, note }: StepRow): StepSays | null {
-  if (says !== null) return fromJson<StepSays>(says);
-  return note === null ? null : olderNote(note);
+function parseStepNote({ says, note }: StepRow): StepNote | null {
+  if (says !== null) return fromJson<StepNote>(says);
+  return note === null ? null : parseLegacyStepNote(note);
 }
 
 function toApproval(row: ApprovalRow): ApprovalRecord {

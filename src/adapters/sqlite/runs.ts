@@ -1,26 +1,27 @@
 /**
- * Drafting runs and changing their state. Each function is the body of one transaction; the caller commits. Owns one active run
- * per cluster, the guard of a state change, and that every change raises the revision of the run's cards.
+ * Creates runs and changes their state. Each write function runs inside the caller's transaction. This module enforces
+ * one active run per cluster, validates state transitions, and increments the revision of the run's cards on every
+ * change.
  */
 import type { ClusterName, MemberName, RunId } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { expiryEntry } from '../../domain/run/expiry.ts';
+import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
 import { isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import type { ActionRecord, DraftRun, StateChange, Store, Undone } from '../../ports/store.ts';
-import { entryInWords } from '../../messages/entries.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
+import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
-import { alter, openOrJoin, underIncident } from './incidents.ts';
-import { findRunRow, insertRun, jsonOf, requireRunRow, selectRuns } from './run-rows.ts';
+import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
+import { findRunRow, insertRun, toNullableJson, requireRunRow, selectRuns } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
-/** As the index of the database has it. */
-export const ACTIVE = `state IN (${OPEN_STATES.map((state) => `'${state}'`).join(',')})`;
+/** SQL condition for an active run. It must match the condition of the partial index `run_active`. */
+export const ACTIVE_RUN_CONDITION = `state IN (${OPEN_STATES.map((state) => `'${state}'`).join(',')})`;
 
-export function findActive(connection: Connection, cluster: ClusterName): Run | null {
-  return selectRuns(connection, `WHERE cluster = ? AND ${ACTIVE}`, cluster)[0] ?? null;
+export function findActiveRunRow(connection: Connection, cluster: ClusterName): Run | null {
+  return selectRuns(connection, `WHERE cluster = ? AND ${ACTIVE_RUN_CONDITION}`, cluster)[0] ?? null;
 }
 
 export function listRuns(connection: Connection, query: Parameters<Store['listRuns']>[0]): readonly Run[] {
@@ -45,7 +46,10 @@ export interface RunCount {
   readonly count: number;
 }
 
-/** Those that were archived count on: whoever watches a number that only grows takes a smaller one for a new beginning. */
+/**
+ * Counts runs by strategy and state. Archived runs are included, because monitoring systems treat a decreasing counter
+ * as a reset.
+ */
 export function countRuns(connection: Connection): readonly RunCount[] {
   const sql = `SELECT strategy, state, sum(count) AS count FROM (
     SELECT strategy, state, 1 AS count FROM run
@@ -54,26 +58,32 @@ export function countRuns(connection: Connection): readonly RunCount[] {
   return connection.select<RunCount>(sql).all();
 }
 
-/** After some were taken out: what is missing of the counts from before is kept. */
-export function keepCounts(connection: Connection, before: readonly RunCount[]): void {
-  const left = connection
+/** Saves the counts of archived runs: the totals in `before` minus the runs that remain in the database. */
+export function saveArchivedCounts(connection: Connection, before: readonly RunCount[]): void {
+  const remaining = connection
     .select<RunCount>('SELECT strategy, state, count(*) AS count FROM run GROUP BY strategy, state')
     .all();
-  const leftOf = ({ strategy, state }: RunCount): number =>
-    left.find((one) => one.strategy === strategy && one.state === state)?.count ?? 0;
-  const gone = before.map((one) => ({ ...one, count: one.count - leftOf(one) })).filter(({ count }) => count > 0);
+  const countRemaining = ({ strategy, state }: RunCount): number =>
+    remaining.find((one) => one.strategy === strategy && one.state === state)?.count ?? 0;
+  const archived = before
+    .map((one) => ({ ...one, count: one.count - countRemaining(one) }))
+    .filter(({ count }) => count > 0);
   const sql = `INSERT INTO meta (key, value) VALUES ('archived-runs', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
-  connection.run(sql, JSON.stringify(gone));
+  connection.run(sql, JSON.stringify(archived));
 }
 
-export function draft(connection: Connection, { run, incident, actions, cards, entries }: DraftRun): Result<Run, Run> {
-  const holder = findActive(connection, run.cluster);
-  if (holder !== null && !isEnded(run.state)) return err(holder);
-  const opened = incident === undefined ? null : openOrJoin(connection, incident).incident;
+export function insertDraftRun(
+  connection: Connection,
+  { run, incident, actions, cards, entries }: DraftRun,
+): Result<Run, Run> {
+  const activeRun = findActiveRunRow(connection, run.cluster);
+  if (activeRun !== null && !isEnded(run.state)) return err(activeRun);
+  const opened = incident === undefined ? null : openOrJoinIncident(connection, incident).incident;
   insertRun(connection, opened === null ? run : { ...run, incident: opened.id });
   insertActions(connection, actions);
   insertEntries(connection, entries, run.createdAt);
-  for (const card of cards) insertCard(connection, opened === null ? card : underIncident(connection, opened.id, card));
+  for (const card of cards)
+    insertCard(connection, opened === null ? card : threadUnderIncident(connection, opened.id, card));
   if (opened !== null) bumpIncidentCards(connection, opened.id);
   return ok(requireRunRow(connection, run.id));
 }
@@ -81,33 +91,40 @@ export function draft(connection: Connection, { run, incident, actions, cards, e
 export function changeRunState(connection: Connection, change: StateChange): Result<Run, Run> {
   const before = requireRunRow(connection, change.run);
   if (!change.from.includes(before.state)) return err(before);
-  setState(connection, before, { to: change.to, at: change.at, explanation: change.explanation });
+  setRunState(connection, before, { to: change.to, at: change.at, explanation: change.explanation });
   if (change.countResume === true) connection.run('UPDATE run SET resumes = resumes + 1 WHERE id = ?', change.run);
   insertActions(connection, change.actions ?? []);
-  if (change.undoes !== undefined) markUndone(connection, change.undoes, change.at);
+  if (change.undoes !== undefined) markRolledBack(connection, change.undoes, change.at);
   insertEntries(connection, change.entries, change.at);
   if (change.mitigates !== undefined && before.incident !== null) {
     const moment = { at: change.at, by: 'lockstep' };
-    alter(connection, { incident: before.incident, change: { kind: 'mitigate', why: change.mitigates }, moment });
+    storeIncidentChange(connection, {
+      incident: before.incident,
+      change: { kind: 'mitigate', why: change.mitigates },
+      moment,
+    });
   }
   return ok(requireRunRow(connection, change.run));
 }
 
-function markUndone(connection: Connection, { run, explanation, entries }: Undone, at: number): void {
+function markRolledBack(connection: Connection, { run, explanation, entries }: RolledBackRun, at: number): void {
   const undone = findRunRow(connection, run);
   if (undone === null || !transitionRun(undone.state, 'rolled-back').ok) return;
-  setState(connection, undone, { to: 'rolled-back', at, explanation });
+  setRunState(connection, undone, { to: 'rolled-back', at, explanation });
   insertEntries(connection, entries, at);
 }
 
-export interface NewState {
+export interface NewRunState {
   readonly to: RunState;
   readonly at: number;
-  readonly explanation: readonly RunSays[] | null;
+  readonly explanation: readonly RunEvent[] | null;
 }
 
-/** A transition that the run's machine doesn't know is a bug and throws; the first start and the first end stay. */
-export function setState(connection: Connection, run: Run, { to, at, explanation }: NewState): void {
+/**
+ * Changes the run's state. An illegal transition is a bug and throws. `startedAt` and `endedAt` are never overwritten
+ * once set.
+ */
+export function setRunState(connection: Connection, run: Run, { to, at, explanation }: NewRunState): void {
   const allowed = transitionRun(run.state, to);
   if (!allowed.ok) throw new Error(`run ${run.id} can't go from ${allowed.error.from} to ${allowed.error.to}`);
   const startedAt = run.startedAt ?? (to === 'running' ? at : null);
@@ -115,7 +132,7 @@ export function setState(connection: Connection, run: Run, { to, at, explanation
   connection.run(
     'UPDATE run SET state = ?, explanation = NULL, says = ?, started_at = ?, ended_at = ? WHERE id = ?',
     to,
-    jsonOf(explanation),
+    toNullableJson(explanation),
     startedAt,
     endedAt,
     run.id,
@@ -123,7 +140,7 @@ export function setState(connection: Connection, run: Run, { to, at, explanation
   bumpRunCards(connection, run.id);
 }
 
-export function expire(connection: Connection, now: number): readonly Run[] {
+export function expireDueRuns(connection: Connection, now: number): readonly Run[] {
   const due = selectRuns(connection, `WHERE state = 'awaiting-approval' AND expires_at <= ? ORDER BY ordinal`, now);
   return due.map((run) => {
     markExpired(connection, run, now);
@@ -132,11 +149,11 @@ export function expire(connection: Connection, now: number): readonly Run[] {
 }
 
 export function markExpired(connection: Connection, run: Run, at: number): void {
-  setState(connection, run, { to: 'expired', at, explanation: run.explanation });
-  insertEntries(connection, [entryInWords(expiryEntry(run))], at);
+  setRunState(connection, run, { to: 'expired', at, explanation: run.explanation });
+  insertEntries(connection, [addEntryText(buildExpiryEntry(run))], at);
 }
 
-export function markAbort(connection: Connection, input: Parameters<Store['requestAbort']>[0]): Run {
+export function markAbortRequested(connection: Connection, input: Parameters<Store['requestAbort']>[0]): Run {
   const before = requireRunRow(connection, input.run);
   if (isEnded(before.state) || before.abortRequestedBy !== null) return before;
   connection.run('UPDATE run SET abort_requested_by = ? WHERE id = ?', input.by, input.run);

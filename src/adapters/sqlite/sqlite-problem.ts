@@ -1,36 +1,38 @@
 /**
- * What SQLite or the file system refused, as a problem that a person can act on. Owns the mapping from error codes to problem
- * codes; decides nothing about what happens next. Keeps the original error as `cause`.
+ * Converts SQLite and file system errors to actionable problems. This module only maps error codes and does not decide
+ * how to react. The original error is kept as `cause`.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { StoreError } from '../../ports/store.ts';
-import { STORAGE_FAULTS } from '../../messages/storage.ts';
+import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { DriverError, isSqliteError } from './driver.ts';
 
-/** https://www.sqlite.org/rescode.html, and errno names of Node's file system errors. */
-export function describeStorageError(error: unknown, dataDir: string): Problem {
+/** Maps SQLite result codes (https://www.sqlite.org/rescode.html) and Node.js errno names to a problem. */
+export function toStorageProblem(error: unknown, dataDir: string): Problem {
   if (error instanceof DriverError) return error.problem;
-  const code = errorCode(error);
+  const code = getErrorCode(error);
   if (code.startsWith('SQLITE_FULL') || code === 'ENOSPC' || code === 'EDQUOT') {
-    return { code: 'data-full', ...STORAGE_FAULTS.full(dataDir) };
+    return { code: 'data-full', ...STORAGE_ERRORS.full(dataDir) };
   }
-  if (code.startsWith('SQLITE_CORRUPT') || code.startsWith('SQLITE_NOTADB')) return corruptProblem(dataDir, code);
+  if (code.startsWith('SQLITE_CORRUPT') || code.startsWith('SQLITE_NOTADB')) return buildCorruptProblem(dataDir, code);
   if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED')) {
-    return { code: 'data-busy', ...STORAGE_FAULTS.busy(dataDir) };
+    return { code: 'data-busy', ...STORAGE_ERRORS.busy(dataDir) };
   }
-  if (isUnwritable(code)) return { code: 'data-unwritable', ...STORAGE_FAULTS.unwritable(dataDir, code) };
-  return { code: 'internal', ...STORAGE_FAULTS.other(dataDir, code === '' ? String(error) : code) };
+  if (isUnwritable(code)) return { code: 'data-unwritable', ...STORAGE_ERRORS.unwritable(dataDir, code) };
+  return { code: 'internal', ...STORAGE_ERRORS.other(dataDir, code === '' ? String(error) : code) };
 }
 
-/** Only what a caller may see as "the store is broken"; a bug in our own code passes as it is. */
+/**
+ * Wraps SQLite and file system errors in `StoreError`. Any other error is a bug in Lockstep and is returned unchanged.
+ */
 export function asStoreError(error: unknown, dataDir: string): unknown {
-  if (error instanceof StoreError || errorCode(error) === '') return error;
-  return new StoreError(describeStorageError(error, dataDir), { cause: error });
+  if (error instanceof StoreError || getErrorCode(error) === '') return error;
+  return new StoreError(toStorageProblem(error, dataDir), { cause: error });
 }
 
-/** `detail`: null where the database is another program's. */
-export function corruptProblem(dataDir: string, detail: string | null): Problem {
-  return { code: 'data-corrupt', ...STORAGE_FAULTS.corrupt(dataDir, detail) };
+/** `detail` is null if the database belongs to another application. */
+export function buildCorruptProblem(dataDir: string, detail: string | null): Problem {
+  return { code: 'data-corrupt', ...STORAGE_ERRORS.corrupt(dataDir, detail) };
 }
 
 function isUnwritable(code: string): boolean {
@@ -40,7 +42,7 @@ function isUnwritable(code: string): boolean {
   );
 }
 
-function errorCode(error: unknown): string {
+function getErrorCode(error: unknown): string {
   if (isSqliteError(error)) return error.code;
   if (error instanceof Error && 'errno' in error && 'code' in error && typeof error.code === 'string') {
     return error.code;

@@ -1,6 +1,7 @@
 /**
- * What becomes of a run's steps: the intent before anything is sent, the outcome after. Each function is the body of one
- * transaction. Owns that an intent is only recorded for a run that is running, and that no step takes an unknown way.
+ * Records the progress of a run's steps: the intent before a step is sent, and the outcome afterward. Each function
+ * runs inside the caller's transaction. An intent is recorded only for a running run, and every step transition is
+ * validated.
  */
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
@@ -9,10 +10,13 @@ import type { Run, RunState, StepState } from '../../domain/run/run.ts';
 import type { StepChange, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
-import { jsonOf, requireRunRow } from './run-rows.ts';
+import { toNullableJson, requireRunRow } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
-export function intend(connection: Connection, change: Parameters<Store['recordIntent']>[0]): Result<Run, Run> {
+export function writeStepIntent(
+  connection: Connection,
+  change: Parameters<Store['recordIntent']>[0],
+): Result<Run, Run> {
   const sql = 'SELECT state, abort_requested_by AS by FROM run WHERE id = ?';
   const run = connection.select<{ readonly state: RunState; readonly by: string | null }>(sql).get(change.run);
   if (run?.state !== 'running') throw new Error(`run ${change.run} is ${run?.state ?? 'unknown'}: no step may start`);
@@ -26,10 +30,10 @@ export function intend(connection: Connection, change: Parameters<Store['recordI
     change.step,
     change.member,
   );
-  return ok(finish(connection, change));
+  return ok(finishStepChange(connection, change));
 }
 
-export function settle(connection: Connection, change: StepChange): Run {
+export function writeStepOutcome(connection: Connection, change: StepChange): Run {
   checkTransition(connection, change, change.state);
   connection.run(
     `UPDATE step SET state = ?, ended_at = ?, exit_code = ?, note = NULL, says = ?, output = ?, taken_by = ?
@@ -37,17 +41,17 @@ export function settle(connection: Connection, change: StepChange): Run {
     change.state,
     change.at,
     change.exitCode,
-    jsonOf(change.note),
+    toNullableJson(change.note),
     change.output,
     change.takenBy ?? null,
     change.run,
     change.step,
     change.member,
   );
-  return finish(connection, change);
+  return finishStepChange(connection, change);
 }
 
-function finish(connection: Connection, change: Pick<StepChange, 'run' | 'at' | 'entries'>): Run {
+function finishStepChange(connection: Connection, change: Pick<StepChange, 'run' | 'at' | 'entries'>): Run {
   bumpRunCards(connection, change.run);
   insertEntries(connection, change.entries, change.at);
   return requireRunRow(connection, change.run);

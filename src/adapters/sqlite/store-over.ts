@@ -1,31 +1,53 @@
 /**
- * The port's methods over one connection: each is one transaction, and after a commit that appended to the timeline the head is
- * noted beside the database. Owns this pairing and the two small tables `delivery` and `meta`.
+ * Implements the `Store` methods on one connection. Each write is one transaction, and the head file is updated after
+ * every commit that can append to the timeline. This module also manages the small `delivery` and `meta` tables.
  */
 import { setTimeout } from 'node:timers/promises';
 import { StoreError, type Store } from '../../ports/store.ts';
-import { bumpCard, countBehind, findCardAtMessage, findCardRow, insertCard, listCardsOf, listDue } from './cards.ts';
-import { settleDelivery, settleFailure } from './cards.ts';
+import {
+  bumpCard,
+  countPendingCards,
+  findCardAtMessage,
+  findCardRow,
+  insertCard,
+  listCardsBySubject,
+  listDueCards,
+} from './cards.ts';
+import { markDelivered, markDeliveryFailed } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { decideRun } from './decide.ts';
 import type { HeadFile } from './head-file.ts';
-import { alter, findIncidentRow, findOpen, listIncidentRows, openOrJoin } from './incidents.ts';
+import {
+  storeIncidentChange,
+  findIncidentRow,
+  findOpenIncidentRow,
+  listIncidentRows,
+  openOrJoinIncident,
+} from './incidents.ts';
 import { findRunRow } from './run-rows.ts';
-import { changeRunState, draft, expire, findActionRow, findActive, listRuns, markAbort } from './runs.ts';
-import { intend, settle } from './steps.ts';
+import {
+  changeRunState,
+  insertDraftRun,
+  expireDueRuns,
+  findActionRow,
+  findActiveRunRow,
+  listRuns,
+  markAbortRequested,
+} from './runs.ts';
+import { writeStepIntent, writeStepOutcome } from './steps.ts';
 import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
 
 const DAY_MS = 86_400_000;
 
-export function storeOver(connection: Connection, headFile: HeadFile): Omit<Store, 'close'> {
-  const { read, commit } = inPromises(connection);
-  /** `headOf`: from what the work gave, without asking again. */
-  const appending = <T>(work: () => T, headOf?: (value: T) => ChainHead | null): Promise<T> => {
+export function createStoreMethods(connection: Connection, headFile: HeadFile): Omit<Store, 'close'> {
+  const { read, commit } = toAsyncConnection(connection);
+  /** Commits `work`, then updates the head file. `getHead` derives the head from the result, which saves a query. */
+  const commitWithHead = <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
     let head: ChainHead | null = null;
     const workAndHead = (): T => {
       const value = work();
-      // Read inside the transaction, where no lock has to be taken for it.
-      head = headOf === undefined ? findHead(connection) : headOf(value);
+      // Read the head inside the transaction, which already holds the lock.
+      head = getHead === undefined ? findHead(connection) : getHead(value);
       return value;
     };
     return commit(workAndHead, () => {
@@ -33,26 +55,26 @@ export function storeOver(connection: Connection, headFile: HeadFile): Omit<Stor
     });
   };
   return {
-    draftRun: (input) => appending(() => draft(connection, input)),
+    draftRun: (input) => commitWithHead(() => insertDraftRun(connection, input)),
     findRun: (id) => read(() => findRunRow(connection, id)),
     listRuns: (query) => read(() => listRuns(connection, query)),
-    findActiveRun: (cluster) => read(() => findActive(connection, cluster)),
-    decide: (input) => appending(() => decideRun(connection, input)),
-    expireRuns: (now) => appending(() => expire(connection, now)),
-    changeState: (change) => appending(() => changeRunState(connection, change)),
-    recordIntent: (change) => appending(() => intend(connection, change)),
-    recordOutcome: (change) => appending(() => settle(connection, change)),
-    requestAbort: (input) => appending(() => markAbort(connection, input)),
+    findActiveRun: (cluster) => read(() => findActiveRunRow(connection, cluster)),
+    decide: (input) => commitWithHead(() => decideRun(connection, input)),
+    expireRuns: (now) => commitWithHead(() => expireDueRuns(connection, now)),
+    changeState: (change) => commitWithHead(() => changeRunState(connection, change)),
+    recordIntent: (change) => commitWithHead(() => writeStepIntent(connection, change)),
+    recordOutcome: (change) => commitWithHead(() => writeStepOutcome(connection, change)),
+    requestAbort: (input) => commitWithHead(() => markAbortRequested(connection, input)),
     findAction: (tokenHash) => read(() => findActionRow(connection, tokenHash)),
 
-    openIncident: (open) => appending(() => openOrJoin(connection, open)),
-    changeIncident: (input) => appending(() => alter(connection, input)),
+    openIncident: (open) => commitWithHead(() => openOrJoinIncident(connection, open)),
+    changeIncident: (input) => commitWithHead(() => storeIncidentChange(connection, input)),
     findIncident: (id) => read(() => findIncidentRow(connection, id)),
-    findOpenIncident: (cluster) => read(() => findOpen(connection, cluster)),
+    findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
     listIncidents: (query) => read(() => listIncidentRows(connection, query)),
 
     appendTimeline: (entries, recordedAt) =>
-      appending(
+      commitWithHead(
         () => insertEntries(connection, entries, recordedAt),
         (added) => added.at(-1) ?? null,
       ),
@@ -63,50 +85,53 @@ export function storeOver(connection: Connection, headFile: HeadFile): Omit<Stor
 
     addCard: (card) => commit(() => insertCard(connection, card)),
     findCard: (id) => read(() => findCardRow(connection, id)),
-    listCards: (subject) => read(() => listCardsOf(connection, subject)),
-    findCardAt: (place) => read(() => findCardAtMessage(connection, place)),
-    dueCards: (now) => read(() => listDue(connection, now)),
-    pendingCards: () => read(() => countBehind(connection)),
+    listCards: (subject) => read(() => listCardsBySubject(connection, subject)),
+    findCardAt: (location) => read(() => findCardAtMessage(connection, location)),
+    dueCards: (now) => read(() => listDueCards(connection, now)),
+    pendingCards: () => read(() => countPendingCards(connection)),
     touchCard: (id) => commit(() => bumpCard(connection, id)),
-    recordDelivery: (input) => commit(() => settleDelivery(connection, input)),
-    recordDeliveryFailure: (input) => commit(() => settleFailure(connection, input)),
+    recordDelivery: (input) => commit(() => markDelivered(connection, input)),
+    recordDeliveryFailure: (input) => commit(() => markDeliveryFailed(connection, input)),
 
-    claimDelivery: (id, now) => commit(() => claim(connection, id, now)),
+    claimDelivery: (id, now) => commit(() => claimDeliveryId(connection, id, now)),
     getMeta: (key) => read(() => findMeta(connection, key)),
     setMeta: (key, value) => commit(() => writeMeta(connection, key, value)),
   };
 }
 
-/** How long somebody else's lock is waited for before the caller is told, and between two tries, in ms. */
+/** Total time to wait for another process's database lock before failing, and the delay between attempts, in ms. */
 const LOCK_WAIT_MS = 5_000;
-const LOCK_PAUSE_MS = 25;
+const LOCK_RETRY_DELAY_MS = 25;
 
-/** A throw becomes a rejection, never an exception at the call. */
-function inPromises(connection: Connection) {
+/** Wraps the connection in async functions, so that errors become rejections and are never thrown synchronously. */
+function toAsyncConnection(connection: Connection) {
   return {
-    read: <T>(work: () => T): Promise<T> => whenFree(() => connection.read(work)),
+    read: <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.read(work)),
     commit: async <T>(work: () => T, after: () => void = () => {}): Promise<T> => {
-      const value = await whenFree(() => connection.commit(work));
+      const value = await retryWhileBusy(() => connection.commit(work));
       after();
       return value;
     },
   };
 }
 
-/** A refused transaction did nothing, so the same work is done again. */
-async function whenFree<T>(work: () => T): Promise<T> {
-  for (let waited = 0; ; waited += LOCK_PAUSE_MS) {
+/**
+ * Retries `work` while the database is locked. This is safe because a transaction that failed on a lock changed
+ * nothing.
+ */
+async function retryWhileBusy<T>(work: () => T): Promise<T> {
+  for (let waited = 0; ; waited += LOCK_RETRY_DELAY_MS) {
     try {
       return work();
     } catch (error) {
       const isBusy = error instanceof StoreError && error.problem.code === 'data-busy';
       if (!isBusy || waited >= LOCK_WAIT_MS) throw error;
     }
-    await setTimeout(LOCK_PAUSE_MS);
+    await setTimeout(LOCK_RETRY_DELAY_MS);
   }
 }
 
-function claim(connection: Connection, id: string, now: number): boolean {
+function claimDeliveryId(connection: Connection, id: string, now: number): boolean {
   connection.run('DELETE FROM delivery WHERE at < ?', now - DAY_MS);
   return connection.run('INSERT INTO delivery (id, at) VALUES (?, ?) ON CONFLICT (id) DO NOTHING', id, now) === 1;
 }

@@ -1,14 +1,14 @@
 /**
- * The timeline in SQLite: appending with the chain's hash inside the caller's transaction, and reading. Owns the table
- * `timeline`; the chain itself is the domain's, the head file is `head-file.ts`.
+ * The `timeline` table: appends hash-chained entries inside the caller's transaction and reads them back. The domain
+ * layer defines the hash chain, and `head-file.ts` manages the head file.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { canonicalJson } from '../../domain/common/canonical.ts';
-import type { EntrySays } from '../../domain/message-params/entry.ts';
-import { entryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
+import type { EntryPayload } from '../../domain/message-params/entry.ts';
+import { computeEntryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import {
-  extrasOf,
+  pickExtras,
   type MemberState,
   type NewTimelineEntry,
   type TimelineEntry,
@@ -36,13 +36,13 @@ interface TimelineRow {
   readonly corrects: number | null;
   readonly state: MemberState | null;
   readonly finding: FindingKind | null;
-  /** Names with commas between them; one that a name has is `%2C`. */
+  /** Comma-separated member names. A comma within a name is encoded as `%2C`. */
   readonly members: string | null;
   readonly author: string | null;
   readonly link: string | null;
-  /** Numbers with commas between them. */
+  /** Comma-separated sequence numbers. */
   readonly includes: string | null;
-  /** Canonical JSON. */
+  /** The entry's payload as canonical JSON. */
   readonly says: string | null;
 }
 
@@ -58,7 +58,10 @@ export function findHead(connection: Connection): ChainHead | null {
   );
 }
 
-/** Must be called inside a transaction: the number and the hash of the next entry rest on the last one. */
+/**
+ * Appends entries. Must be called inside a transaction, because each entry's sequence number and hash depend on the
+ * previous entry.
+ */
 export function insertEntries(
   connection: Connection,
   entries: readonly NewTimelineEntry[],
@@ -67,29 +70,33 @@ export function insertEntries(
   if (entries.length === 0) return [];
   let head = findHead(connection) ?? GENESIS;
   return entries.map((entry) => {
-    const added = chain({ ...entry, incident: entry.incident ?? findIncidentOf(connection, entry) }, head, recordedAt);
+    const added = chainEntry(
+      { ...entry, incident: entry.incident ?? findIncidentForEntry(connection, entry) },
+      head,
+      recordedAt,
+    );
     insertEntry(connection, added);
     head = added;
     return added;
   });
 }
 
-/** The incident of its run, else the open one of its cluster. */
-function findIncidentOf(connection: Connection, { run, cluster }: NewTimelineEntry): IncidentId | null {
+/** Returns the incident of the entry's run, or else the open incident of its cluster. */
+function findIncidentForEntry(connection: Connection, { run, cluster }: NewTimelineEntry): IncidentId | null {
   return run === null && cluster === null
     ? null
-    : (connection.select<Linked>(INCIDENT_OF).get(run, cluster)?.incident ?? null);
+    : (connection.select<IncidentIdRow>(INCIDENT_LOOKUP_SQL).get(run, cluster)?.incident ?? null);
 }
 
-/** One statement, since every durable append waits for it. */
-const INCIDENT_OF = `SELECT COALESCE((SELECT incident FROM run WHERE id = ?),
+/** Both lookups are combined in one statement because it runs on every durable append. */
+const INCIDENT_LOOKUP_SQL = `SELECT COALESCE((SELECT incident FROM run WHERE id = ?),
   (SELECT id FROM incident WHERE cluster = ? AND state <> 'resolved')) AS incident`;
 
-interface Linked {
+interface IncidentIdRow {
   readonly incident: IncidentId | null;
 }
 
-function chain(entry: NewTimelineEntry, head: ChainHead, recordedAt: number): TimelineEntry {
+function chainEntry(entry: NewTimelineEntry, head: ChainHead, recordedAt: number): TimelineEntry {
   const unhashed = {
     sequence: head.sequence + 1,
     happenedAt: entry.happenedAt,
@@ -102,12 +109,14 @@ function chain(entry: NewTimelineEntry, head: ChainHead, recordedAt: number): Ti
     actor: entry.actor,
     text: wellFormed(entry.text),
     evidence: entry.evidence === null ? null : wellFormed(entry.evidence),
-    ...extrasOf(entry),
+    ...pickExtras(entry),
   };
-  return { ...unhashed, previousHash: head.hash, hash: entryHash(head.hash, unhashed) };
+  return { ...unhashed, previousHash: head.hash, hash: computeEntryHash(head.hash, unhashed) };
 }
 
-/** Half a surrogate pair does not survive UTF-8: it would read back as another text than the one that was hashed. */
+/**
+ * Replaces lone surrogates. They do not survive UTF-8 encoding, so the stored text would differ from the hashed text.
+ */
 function wellFormed(text: string): string {
   return text.toWellFormed();
 }
@@ -145,54 +154,60 @@ export function findEntry(connection: Connection, sequence: number): TimelineEnt
   return row === undefined ? null : toEntry(row);
 }
 
-/** The entry before the first: where the chain in the database begins. */
-export function archivedLink(connection: Connection): ChainLink {
+/**
+ * Returns the last archived entry, from which the chain in the database continues, or the genesis link if nothing is
+ * archived.
+ */
+export function readArchivedLink(connection: Connection): ChainLink {
   const sql = `SELECT value ->> 'sequence' AS sequence, value ->> 'hash' AS hash FROM meta WHERE key = 'archived'`;
   return connection.select<ChainLink>(sql).get() ?? GENESIS;
 }
 
-/** From now on the entries up to that one may be deleted. */
+/** Records the last archived entry. The delete trigger then permits deleting entries up to and including it. */
 export function markArchived(connection: Connection, { sequence, hash }: ChainLink): void {
   const sql = `INSERT INTO meta (key, value) VALUES ('archived', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
   connection.run(sql, JSON.stringify({ sequence, hash }));
 }
 
-export function findFirst(connection: Connection): TimelineEntry | null {
+export function findFirstEntry(connection: Connection): TimelineEntry | null {
   const row = connection.select<TimelineRow>('SELECT * FROM timeline ORDER BY sequence LIMIT 1').get();
   return row === undefined ? null : toEntry(row);
 }
 
-/** Both included. */
-export function listBetween(connection: Connection, first: number, last: number): readonly TimelineEntry[] {
+/** Lists the entries from `first` to `last`, inclusive. */
+export function listEntriesBetween(connection: Connection, first: number, last: number): readonly TimelineEntry[] {
   const sql = 'SELECT * FROM timeline WHERE sequence BETWEEN ? AND ? ORDER BY sequence';
   return connection.select<TimelineRow>(sql).all(first, last).map(toEntry);
 }
 
-/** Entries that those from that one on correct, or name as what led to an incident. */
-export function referredTo(connection: Connection, from: number): readonly number[] {
+/**
+ * Lists the sequence numbers that entries at or after `from` refer to, either as corrections or as the lead-up to an
+ * incident.
+ */
+export function listReferencedSequences(connection: Connection, from: number): readonly number[] {
   const sql = `SELECT corrects, includes FROM timeline WHERE sequence >= ? AND (corrects IS NOT NULL OR includes IS NOT NULL)`;
   const rows = connection.select<Pick<TimelineRow, 'corrects' | 'includes'>>(sql).all(from);
   return rows
-    .flatMap(({ corrects, includes }) => [...(corrects === null ? [] : [corrects]), ...numbersOf(includes ?? '')])
+    .flatMap(({ corrects, includes }) => [...(corrects === null ? [] : [corrects]), ...parseNumberList(includes ?? '')])
     .filter((sequence) => Number.isSafeInteger(sequence) && sequence > 0);
 }
 
-/** Of the last that was archived, too. */
+/** Returns the hash of an entry in the database or of the last archived entry. */
 export function findHash(connection: Connection, sequence: number): string | null {
-  const link = archivedLink(connection);
+  const link = readArchivedLink(connection);
   return link.sequence === sequence ? link.hash : (findEntry(connection, sequence)?.hash ?? null);
 }
 
-/** Oldest first; with a limit, the newest so many. */
+/** Lists matching entries, oldest first. With a limit, only the newest entries are returned. */
 export function listEntries(connection: Connection, query: TimelineQuery): readonly TimelineEntry[] {
-  const { where, values } = filterOf(connection, query);
+  const { where, values } = buildFilter(connection, query);
   const sql = `SELECT * FROM timeline ${where} ORDER BY sequence DESC LIMIT ?`;
   const rows = connection.select<TimelineRow>(sql).all(...values, query.limit ?? -1);
   return rows.map(toEntry).reverse();
 }
 
 export function countEntries(connection: Connection, query: Omit<TimelineQuery, 'limit'>): number {
-  const { where, values } = filterOf(connection, query);
+  const { where, values } = buildFilter(connection, query);
   const sql = `SELECT COUNT(*) AS entries FROM timeline ${where}`;
   return connection.select<{ readonly entries: number }>(sql).get(...values)?.entries ?? 0;
 }
@@ -202,14 +217,20 @@ interface Filter {
   readonly values: readonly (string | number | null)[];
 }
 
-function filterOf(connection: Connection, { cluster, run, incident, kind, after, until }: TimelineQuery): Filter {
-  const led = incident === undefined ? [] : leadUpOf(connection, incident);
+function buildFilter(connection: Connection, { cluster, run, incident, kind, after, until }: TimelineQuery): Filter {
+  const leadUpSequences = incident === undefined ? [] : listLeadUpSequences(connection, incident);
   const parts: readonly (readonly [string, ...Filter['values']])[] = [
     ...(cluster === undefined ? [] : [['cluster IS ?', cluster] as const]),
     ...(run === undefined ? [] : [['run = ?', run] as const]),
     ...(incident === undefined
       ? []
-      : [[`(incident = ? OR sequence IN (${led.map(() => '?').join(',')}))`, incident, ...led] as const]),
+      : [
+          [
+            `(incident = ? OR sequence IN (${leadUpSequences.map(() => '?').join(',')}))`,
+            incident,
+            ...leadUpSequences,
+          ] as const,
+        ]),
     ...(kind === undefined ? [] : [['kind = ?', kind] as const]),
     ...(after === undefined ? [] : [['sequence > ?', after] as const]),
     ...(until === undefined ? [] : [['sequence <= ?', until] as const]),
@@ -220,32 +241,38 @@ function filterOf(connection: Connection, { cluster, run, incident, kind, after,
   };
 }
 
-function leadUpOf(connection: Connection, incident: IncidentId): readonly number[] {
+function listLeadUpSequences(connection: Connection, incident: IncidentId): readonly number[] {
   const sql = 'SELECT includes FROM timeline WHERE incident = ? AND includes IS NOT NULL';
   const rows = connection.select<{ readonly includes: string }>(sql).all(incident);
-  return rows.flatMap(({ includes }) => numbersOf(includes)).filter(Number.isSafeInteger);
+  return rows.flatMap(({ includes }) => parseNumberList(includes)).filter(Number.isSafeInteger);
 }
 
 /**
- * Every entry, oldest first, one at a time, as evidence: one whose bytes are not those of the text that is read from them has no hash
- * that fits.
+ * Streams every entry for an audit, oldest first. If an entry's stored bytes differ from its decoded text, its hash is
+ * blanked so that verification fails.
  */
-export function* streamEvidence(connection: Connection): Generator<TimelineEntry> {
+export function* streamEntriesForAudit(connection: Connection): Generator<TimelineEntry> {
   for (const row of connection.select<TimelineRow>('SELECT * FROM timeline ORDER BY sequence').iterate())
-    yield isAsStored(connection, row) ? toEntry(row) : { ...toEntry(row), hash: '' };
+    yield matchesStoredBytes(connection, row) ? toEntry(row) : { ...toEntry(row), hash: '' };
 }
 
-/** Bytes that are no UTF-8 read as U+FFFD, and so does a U+FFFD that was written: only there can two byte strings be one text. */
-function isAsStored(connection: Connection, row: TimelineRow): boolean {
-  const doubtful = Object.entries(row).filter(([, value]) => typeof value === 'string' && value.includes('\uFFFD'));
-  return doubtful.every(([column, value]) => {
+/**
+ * Checks that the row's text matches its stored bytes. Only values that contain U+FFFD need the check, because invalid
+ * UTF-8 and a literal U+FFFD decode to the same text.
+ */
+function matchesStoredBytes(connection: Connection, row: TimelineRow): boolean {
+  const ambiguous = Object.entries(row).filter(([, value]) => typeof value === 'string' && value.includes('\uFFFD'));
+  return ambiguous.every(([column, value]) => {
     const sql = `SELECT CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
     const stored = connection.select<{ readonly bytes: Buffer }>(sql).get(row.sequence);
     return stored?.bytes.equals(Buffer.from(String(value))) === true;
   });
 }
 
-/** The first thing that SQLite finds wrong with the table or with its indexes, which a list of some entries is read from; null for none. */
+/**
+ * Returns the first problem that SQLite finds in the timeline table or its indexes, or null. Filtered queries depend on
+ * the indexes.
+ */
 export function findDamage(connection: Connection): string | null {
   const row = connection.select<{ readonly integrity_check: string }>("PRAGMA integrity_check('timeline')").get();
   return row === undefined || row.integrity_check === 'ok' ? null : row.integrity_check;
@@ -264,48 +291,54 @@ function toEntry(row: TimelineRow): TimelineEntry {
     actor: row.actor,
     text: row.text,
     evidence: row.evidence,
-    ...extrasOfRow(row),
+    ...toTimelineExtras(row),
     previousHash: row.previous_hash,
     hash: row.hash,
   };
 }
 
-/** A database of an older format, which a reader does not change, has fewer columns. */
-function extrasOfRow(row: TimelineRow): TimelineExtras {
+/** Any of these columns may be undefined, because a read-only connection does not migrate an older database. */
+function toTimelineExtras(row: TimelineRow): TimelineExtras {
   return {
     ...(row.since == null ? {} : { since: row.since }),
     ...(row.corrects == null ? {} : { corrects: row.corrects }),
     ...(row.state == null ? {} : { state: row.state }),
     ...(row.finding == null ? {} : { finding: row.finding }),
-    ...(row.members == null ? {} : { members: membersOf(row.members) }),
-    ...(row.includes == null ? {} : { includes: numbersOf(row.includes) }),
-    ...(row.says == null ? {} : { says: saysOf(row.says) }),
+    ...(row.members == null ? {} : { members: parseMemberList(row.members) }),
+    ...(row.includes == null ? {} : { includes: parseNumberList(row.includes) }),
+    ...(row.says == null ? {} : { says: parsePayload(row.says) }),
     ...(row.author == null ? {} : { author: row.author }),
     ...(row.link == null ? {} : { link: row.link }),
   };
 }
 
-/** What was not written so is no number: a change shows in the hash, and in nothing else. */
-function numbersOf(text: string): readonly number[] {
+/**
+ * Parses comma-separated numbers. Non-canonical input becomes NaN, so tampering causes a hash mismatch instead of an
+ * exception.
+ */
+function parseNumberList(text: string): readonly number[] {
   return text.split(',').map((each) => (String(Number(each)) === each ? Number(each) : Number.NaN));
 }
 
-/** What was not written so says nothing: a change shows in the hash, and in nothing else. */
-function saysOf(text: string): readonly EntrySays[] {
+/**
+ * Parses an entry's payload. Anything but a canonical JSON array yields an empty list, so tampering causes a hash
+ * mismatch instead of an exception.
+ */
+function parsePayload(text: string): readonly EntryPayload[] {
   try {
     const value: unknown = JSON.parse(text);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
-    return Array.isArray(value) && canonicalJson(value) === text ? (value as EntrySays[]) : [];
+    return Array.isArray(value) && canonicalJson(value) === text ? (value as EntryPayload[]) : [];
   } catch {
     return [];
   }
 }
 
-function membersOf(text: string): readonly MemberName[] {
+function parseMemberList(text: string): readonly MemberName[] {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
-  return (text === '' ? [] : text.split(',').map(withComma)) as MemberName[];
+  return (text === '' ? [] : text.split(',').map(decodeMemberName)) as MemberName[];
 }
 
-function withComma(name: string): string {
+function decodeMemberName(name: string): string {
   return name.replaceAll('%2C', ',').replaceAll('%25', '%');
 }

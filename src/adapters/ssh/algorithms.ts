@@ -1,7 +1,7 @@
 /**
- * The algorithms we offer, cheapest first: with hardware AES the GCM ciphers cost least, they need no separate MAC, and
- * curve25519 is the cheapest exchange that every supported OpenSSH has. Nothing on SHA-1. Host key types are chosen per host
- * (`host-check.ts`); the table from key type to signature algorithms is here.
+ * The SSH algorithms that Lockstep offers, cheapest first. GCM ciphers are the fastest with hardware AES and need no
+ * separate MAC, and curve25519 is the cheapest key exchange that every supported OpenSSH has. No algorithm uses SHA-1.
+ * `host-check.ts` selects the host key types for each host.
  */
 import type { Algorithms, ServerHostKeyAlgorithm } from 'ssh2';
 
@@ -32,7 +32,7 @@ const MACS: NonNullable<Algorithms['hmac']> = [
   'hmac-sha2-512',
 ];
 
-/** Host key types that we can verify, with the signature algorithms that each can make, in order of preference. */
+/** Supported host key types and their signature algorithms, in order of preference. */
 export const HOST_KEY_ALGORITHMS: ReadonlyMap<string, readonly ServerHostKeyAlgorithm[]> = new Map([
   ['ssh-ed25519', ['ssh-ed25519']],
   ['ecdsa-sha2-nistp256', ['ecdsa-sha2-nistp256']],
@@ -41,11 +41,11 @@ export const HOST_KEY_ALGORITHMS: ReadonlyMap<string, readonly ServerHostKeyAlgo
   ['ssh-rsa', ['rsa-sha2-512', 'rsa-sha2-256']],
 ]);
 
-/** Signature algorithms for these key types, in our order; types that we can't verify are left out. */
-export function hostKeyAlgorithmsFor(types: ReadonlySet<string>): ServerHostKeyAlgorithm[] {
+/** Lists the signature algorithms for the given key types in order of preference. Unsupported types are ignored. */
+export function listHostKeyAlgorithms(types: ReadonlySet<string>): ServerHostKeyAlgorithm[] {
   return [...HOST_KEY_ALGORITHMS].flatMap(([type, algorithms]) => (types.has(type) ? algorithms : []));
 }
 
-export function algorithmsWith(serverHostKey: ServerHostKeyAlgorithm[]): Algorithms {
+export function buildAlgorithms(serverHostKey: ServerHostKeyAlgorithm[]): Algorithms {
   return { kex: KEX, cipher: CIPHERS, hmac: MACS, compress: ['none'], serverHostKey };
 }

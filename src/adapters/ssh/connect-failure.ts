@@ -1,4 +1,4 @@
-/** What can go wrong before anything is sent: the outcomes of the port that mean "nothing was sent". */
+/** The `Transport` outcomes that occur while connecting and therefore guarantee that no command was sent. */
 import type { ExecOutcome, HostKeyRefusal } from '../../ports/transport.ts';
 
 export type ConnectFailure = Extract<ExecOutcome, { kind: 'host-key-refused' | 'auth-failed' | 'unreachable' }>;

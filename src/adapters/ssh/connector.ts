@@ -1,33 +1,37 @@
 /**
- * From a target to a logged-in connection: preparation, the way there (straight or through the bastion), the handshake. Owns
- * the bound on connecting and what is said when it is over; keeps no connection but the bastion's.
+ * Opens authenticated SSH connections: loads the login settings, connects directly or through a jump host, and performs
+ * the handshake. Enforces the connect timeout and limits the number of concurrent handshakes. Only connections to jump
+ * hosts are cached here.
  */
 import type { Duplex } from 'node:stream';
 import type { SshSettings } from '../../domain/observation/cluster.ts';
 import { type Result, err } from '../../domain/common/result.ts';
 import type { Timers } from '../../ports/system.ts';
-import type { Target } from '../../ports/transport.ts';
-import { CONNECT_FAULTS, JUMP_FAULTS } from '../../messages/ssh/connect.ts';
-import { orStopped } from '../../ports/abortable.ts';
-import { stopReasonOf, withBound } from './timeout.ts';
+import type { SshTarget } from '../../ports/transport.ts';
+import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
-import { type Connection, type LoginSettings, logIn } from './connection.ts';
-import { type InSlot, createHandshakeSlots } from './handshake-slots.ts';
+import { type SshConnection, type LoginSettings, logIn } from './connection.ts';
+import { type HandshakeLimiter, createHandshakeLimiter } from './handshake-slots.ts';
 import { createJumpPool } from './jump.ts';
-import { type Endpoint, createLoginPreparation } from './login-settings.ts';
+import { type Endpoint, createLoginSettingsLoader } from './login-settings.ts';
 import { openSocket } from './socket.ts';
 
-interface Address {
+interface HostAddress {
   readonly host: string;
   readonly port: number;
 }
 
 export interface Connector {
-  /** Resolves, never rejects. Bounded by the cluster's `ssh.timeoutMs` and by the signal. */
-  connect(target: Target, signal: AbortSignal): Promise<Result<Connection, ConnectFailure>>;
-  /** A stream to the host's SSH port, straight or through the cluster's bastion, with nothing said on it yet. */
-  openStream(to: Address, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>>;
-  /** Ends the connections to bastions. */
+  /** Connects and logs in, until the cluster's `ssh.timeoutMs` expires or the signal is aborted. Never rejects. */
+  connect(target: SshTarget, signal: AbortSignal): Promise<Result<SshConnection, ConnectFailure>>;
+  /**
+   * Opens a raw stream to the host's SSH port, directly or through the cluster's jump host, without starting the
+   * handshake.
+   */
+  openStream(to: HostAddress, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>>;
+  /** Closes the connections to jump hosts. */
   close(): void;
 }
 
@@ -36,41 +40,41 @@ export interface ConnectorOptions {
   readonly agentSocket: string | null;
   readonly keepaliveMs: number;
   readonly maxConcurrentConnects: number;
-  /** Ends with the transport. */
-  readonly life: AbortSignal;
+  /** Aborted when the transport closes. */
+  readonly shutdownSignal: AbortSignal;
 }
 
 type OpenStream = (signal: AbortSignal) => Promise<Result<Duplex, ConnectFailure>>;
 
 export function createConnector(options: ConnectorOptions): Connector {
-  const { timers, life } = options;
-  const inSlot = createHandshakeSlots(options.maxConcurrentConnects, timers);
-  const prepare = createLoginPreparation(options.agentSocket, options.keepaliveMs);
+  const { timers, shutdownSignal } = options;
+  const limitHandshake = createHandshakeLimiter(options.maxConcurrentConnects, timers);
+  const prepare = createLoginSettingsLoader(options.agentSocket, options.keepaliveMs);
 
-  async function reach(endpoint: Endpoint, ssh: SshSettings, way: OpenStream, outer: AbortSignal) {
-    return await withBound(
+  async function connectEndpoint(endpoint: Endpoint, ssh: SshSettings, open: OpenStream, parentSignal: AbortSignal) {
+    return await withTimeout(
       timers,
       ssh.timeoutMs,
-      outer,
-      async (signal): Promise<Result<Connection, ConnectFailure>> => {
+      parentSignal,
+      async (signal): Promise<Result<SshConnection, ConnectFailure>> => {
         const login = await prepare(endpoint, ssh);
         if (!login.ok) return login;
-        const stream = await way(signal);
-        const result = stream.ok ? await handshake(stream.value, login.value, inSlot, signal) : stream;
-        if (result.ok || stopReasonOf(signal) !== 'expired') return result;
-        return err(unreachable(CONNECT_FAULTS.within(silence(stream, endpoint), ssh.timeoutMs)));
+        const stream = await open(signal);
+        const result = stream.ok ? await handshake(stream.value, login.value, limitHandshake, signal) : stream;
+        if (result.ok || getStopReason(signal) !== 'expired') return result;
+        return err(unreachable(SSH_CONNECT_ERRORS.withTimeout(formatTimeoutCause(stream, endpoint), ssh.timeoutMs)));
       },
     );
   }
 
-  const jumps = createJumpPool((jump, ssh) => {
+  const jumpPool = createJumpPool((jump, ssh) => {
     const { host, port, user } = jump;
-    const endpoint = { host, port, label: JUMP_FAULTS.label(jump), username: user };
-    return reach(endpoint, ssh, (signal) => straight(jump, signal), life);
+    const endpoint = { host, port, label: JUMP_HOST_ERRORS.label(jump), username: user };
+    return connectEndpoint(endpoint, ssh, (signal) => openDirectStream(jump, signal), shutdownSignal);
   });
 
-  function openStream(to: Address, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
-    return ssh.jump === null ? straight(to, signal) : jumps.open(ssh, to, signal);
+  function openStream(to: HostAddress, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
+    return ssh.jump === null ? openDirectStream(to, signal) : jumpPool.open(ssh, to, signal);
   }
 
   return {
@@ -78,22 +82,22 @@ export function createConnector(options: ConnectorOptions): Connector {
     connect: async ({ member, ssh }, signal) => {
       const { host, port } = member;
       const endpoint = { host, port, label: `${member.name} (${host}:${port})`, username: ssh.user };
-      return await reach(endpoint, ssh, (bound) => openStream(endpoint, ssh, bound), signal);
+      return await connectEndpoint(endpoint, ssh, (timeoutSignal) => openStream(endpoint, ssh, timeoutSignal), signal);
     },
-    close: () => jumps.close(),
+    close: () => jumpPool.close(),
   };
 }
 
-/** Who was silent when the time for connecting was over. */
-function silence(stream: Result<Duplex, ConnectFailure>, endpoint: Endpoint): string {
-  if (stream.ok) return CONNECT_FAULTS.noHandshake(endpoint.label);
+/** Describes which host failed to respond before the connect timeout. */
+function formatTimeoutCause(stream: Result<Duplex, ConnectFailure>, endpoint: Endpoint): string {
+  if (stream.ok) return SSH_CONNECT_ERRORS.noHandshake(endpoint.label);
   const { error } = stream;
   return error.kind === 'unreachable' && error.reason !== 'stopped'
     ? error.reason
-    : CONNECT_FAULTS.noAnswer(endpoint.label);
+    : SSH_CONNECT_ERRORS.noAnswer(endpoint.label);
 }
 
-async function straight(to: Address, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
+async function openDirectStream(to: HostAddress, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
   const socket = await openSocket(to.host, to.port, signal);
   return socket.ok ? socket : err(unreachable(socket.error));
 }
@@ -101,13 +105,15 @@ async function straight(to: Address, signal: AbortSignal): Promise<Result<Duplex
 async function handshake(
   stream: Duplex,
   login: LoginSettings,
-  inSlot: InSlot,
+  limitHandshake: HandshakeLimiter,
   signal: AbortSignal,
-): Promise<Result<Connection, ConnectFailure>> {
-  const attempt = inSlot(async () =>
-    stream.destroyed ? err(unreachable(CONNECT_FAULTS.closedBefore(login.label))) : await logIn(stream, login, signal),
+): Promise<Result<SshConnection, ConnectFailure>> {
+  const attempt = limitHandshake(async () =>
+    stream.destroyed
+      ? err(unreachable(SSH_CONNECT_ERRORS.closedBefore(login.label)))
+      : await logIn(stream, login, signal),
   );
-  const result = await orStopped(attempt, signal);
+  const result = await raceWithAbort(attempt, signal);
   if (result === undefined) stream.destroy();
   return result ?? err(unreachable('stopped'));
 }

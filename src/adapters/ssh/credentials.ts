@@ -1,21 +1,22 @@
 /**
- * Turns the configured key or agent into what the login offers. Owns the refusals that OpenSSH makes too (a key that others
- * can read, a key with a passphrase and nobody to type it), each with the next step. A parsed key is kept per file.
+ * Loads SSH credentials from the configured key file or agent. Like OpenSSH, it rejects a key that other users can
+ * read, and a key that needs a passphrase when there is no prompt. Each error includes a fix. Parsed keys are cached
+ * per file.
  */
 import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { SshSettings } from '../../domain/observation/cluster.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
-import { LOGIN_FAULTS } from '../../messages/ssh/login.ts';
+import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { type ConnectFailure, authFailed } from './connect-failure.ts';
 import { parsePrivateKey } from './private-key.ts';
-import { messageOf, propertyOf } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
 import { type FileContent, createCachedReader } from './stat-cache.ts';
 
 export interface Credentials {
-  /** Login methods for one user, in the order in which they are tried. Never `none`: it would cost a round trip. */
+  /** Returns the authentication methods to try for a user, in order. `none` is omitted to save a round trip. */
   methodsFor(username: string): AnyAuthMethod[];
-  /** Path of the key, or null for an agent. */
+  /** Path of the key file, or null if an agent is used. */
   readonly keyPath: string | null;
 }
 
@@ -27,18 +28,18 @@ type KeyFile =
   | { readonly kind: 'passphrase' }
   | { readonly kind: 'unusable'; readonly reason: string | null };
 
-/** `agentSocket` is the path in SSH_AUTH_SOCK, or null. */
+/** Creates a credentials loader. `agentSocket` is the value of SSH_AUTH_SOCK, or null if it is unset. */
 export function createCredentialsLoader(agentSocket: string | null): LoadCredentials {
   const readKey = createCachedReader(parseKeyFile);
   return async (ssh) => {
-    if (ssh.keyPath !== null) return keyCredentials(ssh.keyPath, readKey);
-    if (!ssh.agent) return err(authFailed(LOGIN_FAULTS.none()));
-    if (agentSocket === null || agentSocket === '') return err(authFailed(LOGIN_FAULTS.noAgent()));
-    return ok(agentCredentials(agentSocket));
+    if (ssh.keyPath !== null) return loadKeyCredentials(ssh.keyPath, readKey);
+    if (!ssh.agent) return err(authFailed(SSH_LOGIN_ERRORS.none()));
+    if (agentSocket === null || agentSocket === '') return err(authFailed(SSH_LOGIN_ERRORS.noAgent()));
+    return ok(createAgentCredentials(agentSocket));
   };
 }
 
-function agentCredentials(agentSocket: string): Credentials {
+function createAgentCredentials(agentSocket: string): Credentials {
   const agent = ssh2.createAgent(agentSocket);
   return {
     methodsFor: (username) => [{ type: 'agent', username, agent } satisfies AgentAuthMethod],
@@ -46,7 +47,7 @@ function agentCredentials(agentSocket: string): Credentials {
   };
 }
 
-async function keyCredentials(
+async function loadKeyCredentials(
   path: string,
   readKey: (path: string) => Promise<KeyFile>,
 ): Promise<Result<Credentials, ConnectFailure>> {
@@ -54,7 +55,7 @@ async function keyCredentials(
   try {
     file = await readKey(path);
   } catch (error) {
-    return err(authFailed(unreadableKeyText(path, error)));
+    return err(authFailed(formatKeyReadError(path, error)));
   }
   switch (file.kind) {
     case 'usable': {
@@ -65,31 +66,34 @@ async function keyCredentials(
       });
     }
     case 'too-open':
-      return err(authFailed(LOGIN_FAULTS.openKey(path, file.mode)));
+      return err(authFailed(SSH_LOGIN_ERRORS.insecureKey(path, file.mode)));
     case 'passphrase':
-      return err(authFailed(LOGIN_FAULTS.lockedKey(path)));
+      return err(authFailed(SSH_LOGIN_ERRORS.encryptedKey(path)));
     case 'unusable':
-      return err(authFailed(LOGIN_FAULTS.unusableKey(path, file.reason)));
+      return err(authFailed(SSH_LOGIN_ERRORS.unusableKey(path, file.reason)));
     default:
       return assertNever(file);
   }
 }
 
-function unreadableKeyText(path: string, error: unknown): string {
-  const code = propertyOf(error, 'code');
-  if (code === 'ENOENT') return LOGIN_FAULTS.noKey(path);
-  return code === 'EACCES' ? LOGIN_FAULTS.forbiddenKey(path) : LOGIN_FAULTS.unreadKey(path, messageOf(error));
+function formatKeyReadError(path: string, error: unknown): string {
+  const code = getErrorProperty(error, 'code');
+  if (code === 'ENOENT') return SSH_LOGIN_ERRORS.noKey(path);
+  return code === 'EACCES'
+    ? SSH_LOGIN_ERRORS.forbiddenKey(path)
+    : SSH_LOGIN_ERRORS.unreadableKey(path, formatErrorMessage(error));
 }
 
 function parseKeyFile(content: FileContent): KeyFile {
-  // As OpenSSH does: only for a file of ours; one that belongs to another user is that user's decision.
-  const ours = content.uid === process.getuid?.();
-  if (ours && (content.mode & 0o077) !== 0) return { kind: 'too-open', mode: `0${(content.mode & 0o777).toString(8)}` };
+  // Like OpenSSH, check the permissions only if the current user owns the key file.
+  const isOwnFile = content.uid === process.getuid?.();
+  if (isOwnFile && (content.mode & 0o077) !== 0)
+    return { kind: 'too-open', mode: `0${(content.mode & 0o777).toString(8)}` };
   const key = parsePrivateKey(content.bytes);
   if (key instanceof Error)
     return /passphrase|encrypted/i.test(key.message)
       ? { kind: 'passphrase' }
-      : { kind: 'unusable', reason: messageOf(key) };
+      : { kind: 'unusable', reason: formatErrorMessage(key) };
   if (!key.isPrivateKey()) return { kind: 'unusable', reason: null };
   return { kind: 'usable', key };
 }

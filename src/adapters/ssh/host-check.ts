@@ -1,124 +1,138 @@
 /**
- * Decides about the host key of one connection, failing closed. Owns the step from known_hosts entries to the algorithms that
- * we ask for and to the refusal that a person reads; parsing and verdicts are in `known-hosts.ts`.
+ * Verifies the host key of one connection and fails closed. Selects the host key algorithms from the host's known_hosts
+ * entries and explains a rejection. Parsing and key matching are in `known-hosts.ts`.
  */
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { HOST_KEY_FAULTS } from '../../messages/ssh/login.ts';
-import { HOST_KEY_ALGORITHMS, hostKeyAlgorithmsFor } from './algorithms.ts';
+import { HOST_KEY_ERRORS } from '../../messages/ssh/login.ts';
+import { HOST_KEY_ALGORITHMS, listHostKeyAlgorithms } from './algorithms.ts';
 import { type ConnectFailure, hostKeyRefused, unreachable } from './connect-failure.ts';
 import {
   type HostKeyVerdict,
   type KnownHosts,
-  entriesFor,
-  fingerprintOf,
-  judgeHostKey,
-  malformedFor,
+  findHostEntries,
+  computeFingerprint,
+  checkHostKey,
+  findMalformedLine,
 } from './known-hosts.ts';
 
-import { messageOf } from './remote-text.ts';
+import { formatErrorMessage } from './remote-text.ts';
 
 export interface HostCheck {
-  /** What to ask the server for: the types that are known for this host, or all types when there is none. */
+  /**
+   * Host key algorithms to request: those of the host's known keys, or all supported ones if it has no usable entry.
+   */
   readonly algorithms: ServerHostKeyAlgorithm[];
-  /** For the handshake: true only for a known key. */
+  /** Host key verifier for the handshake. Returns true only for a known key. */
   verify(key: Buffer): boolean;
-  /** Why the last key was refused, or null. */
+  /** Returns why the last key was rejected, or null if it was not. */
   refusal(): ConnectFailure | null;
-  /** The refusal for a server that offers none of the types asked for, but these. */
+  /**
+   * Builds the failure for a server that supports none of the requested algorithms. `offered` lists those that it does
+   * support.
+   */
   noSharedType(offered: readonly string[]): ConnectFailure;
 }
 
 export interface CheckedHost {
   readonly host: string;
   readonly port: number;
-  /** For the text of a refusal, such as `m1 (10.0.0.1:22)`. */
+  /** Name of the host in error messages, such as `m1 (10.0.0.1:22)`. */
   readonly label: string;
 }
 
-export function createHostCheck(path: string, known: KnownHosts, checked: CheckedHost): HostCheck {
-  const entries = entriesFor(known, checked.host, checked.port);
-  const damaged = malformedFor(known, checked.host, checked.port);
-  const plain = entries.filter((entry) => entry.marker === null);
-  const types = new Set(plain.map((entry) => entry.keyType));
-  const limited = hostKeyAlgorithmsFor(types);
-  const all = hostKeyAlgorithmsFor(new Set(HOST_KEY_ALGORITHMS.keys()));
-  let refused: ConnectFailure | null = null;
+export function createHostCheck(path: string, knownHosts: KnownHosts, target: CheckedHost): HostCheck {
+  const entries = findHostEntries(knownHosts, target.host, target.port);
+  const damaged = findMalformedLine(knownHosts, target.host, target.port);
+  const hostKeys = entries.filter((entry) => entry.marker === null);
+  const types = new Set(hostKeys.map((entry) => entry.keyType));
+  const knownAlgorithms = listHostKeyAlgorithms(types);
+  const allAlgorithms = listHostKeyAlgorithms(new Set(HOST_KEY_ALGORITHMS.keys()));
+  let rejection: ConnectFailure | null = null;
   return {
-    // With no known key the handshake is still made, up to the refusal: it is how a person gets the fingerprint to compare.
-    algorithms: limited.length > 0 ? limited : all,
+    // Start the handshake even for an unknown host, so that the error can show the fingerprint for the operator to
+    // compare.
+    algorithms: knownAlgorithms.length > 0 ? knownAlgorithms : allAlgorithms,
     verify: (key) => {
-      const verdict = judgeHostKey(entries, key);
-      const isAsked = verdict.kind === 'unknown' && checked.port !== 22;
-      const bare = isAsked ? judgeHostKey(entriesFor(known, checked.host, 22), key) : null;
-      const bareLine = bare?.kind === 'known' ? bare.line : null;
-      refused = refusalOf(verdict, fingerprintOf(key), path, { ...checked, damaged, bareLine });
-      return refused === null;
+      const verdict = checkHostKey(entries, key);
+      const shouldTryDefaultPort = verdict.kind === 'unknown' && target.port !== 22;
+      const defaultPortVerdict = shouldTryDefaultPort
+        ? checkHostKey(findHostEntries(knownHosts, target.host, 22), key)
+        : null;
+      const portlessLine = defaultPortVerdict?.kind === 'known' ? defaultPortVerdict.line : null;
+      rejection = toRejection(verdict, computeFingerprint(key), path, { ...target, damaged, portlessLine });
+      return rejection === null;
     },
-    refusal: () => refused,
+    refusal: () => rejection,
     noSharedType: (offered) =>
-      offered.length > 0 && !all.some((algorithm) => offered.includes(algorithm))
-        ? outdated(checked, offered)
+      offered.length > 0 && !allAlgorithms.some((algorithm) => offered.includes(algorithm))
+        ? outdatedAlgorithms(target, offered)
         : hostKeyRefused(
             'changed',
             null,
-            HOST_KEY_FAULTS.noSharedType(checked.label, path, [...types], removal(checked, path)),
+            HOST_KEY_ERRORS.noSharedType(target.label, path, [...types], formatRemovalCommand(target, path)),
           ),
   };
 }
 
-/** Its keys may be the known ones; what they sign with has been broken since 2020. */
-function outdated({ label }: CheckedHost, offered: readonly string[]): ConnectFailure {
-  return unreachable(HOST_KEY_FAULTS.outdated(label, offered.map(messageOf)));
+/**
+ * Builds the failure for a server that offers only unsupported host key algorithms. Its keys may be known, but SHA-1
+ * signatures have been broken since 2020.
+ */
+function outdatedAlgorithms({ label }: CheckedHost, offered: readonly string[]): ConnectFailure {
+  return unreachable(HOST_KEY_ERRORS.outdated(label, offered.map(formatErrorMessage)));
 }
 
-/** Lines of known_hosts. */
-interface Searched extends CheckedHost {
+/**
+ * A host, with the line numbers in known_hosts that may explain why its key is unknown. `damaged` is a malformed line
+ * for the host.
+ */
+interface HostWithHints extends CheckedHost {
   readonly damaged: number | null;
-  /** Where this very key stands under the host's name alone, which OpenSSH takes for any port. */
-  readonly bareLine: number | null;
+  /** Line that lists the same key under the host name without a port. OpenSSH accepts such an entry for any port. */
+  readonly portlessLine: number | null;
 }
 
-function unknownWords(fingerprint: string, path: string, { label, damaged, bareLine }: Searched): string {
-  if (bareLine !== null) return HOST_KEY_FAULTS.withoutPort(label, path, bareLine, fingerprint);
+function formatUnknownKey(fingerprint: string, path: string, { label, damaged, portlessLine }: HostWithHints): string {
+  if (portlessLine !== null) return HOST_KEY_ERRORS.withoutPort(label, path, portlessLine, fingerprint);
   return damaged === null
-    ? HOST_KEY_FAULTS.unknown(label, path, fingerprint)
-    : HOST_KEY_FAULTS.damaged(label, path, damaged, fingerprint);
+    ? HOST_KEY_ERRORS.unknown(label, path, fingerprint)
+    : HOST_KEY_ERRORS.damaged(label, path, damaged, fingerprint);
 }
 
-function refusalOf(
+function toRejection(
   verdict: HostKeyVerdict,
   fingerprint: string,
   path: string,
-  checked: Searched,
+  target: HostWithHints,
 ): ConnectFailure | null {
   switch (verdict.kind) {
     case 'known':
       return null;
     case 'unknown':
-      return hostKeyRefused('unknown', fingerprint, unknownWords(fingerprint, path, checked));
+      return hostKeyRefused('unknown', fingerprint, formatUnknownKey(fingerprint, path, target));
     case 'changed':
       return hostKeyRefused(
         'changed',
         fingerprint,
-        HOST_KEY_FAULTS.changed(checked.label, path, verdict.line, fingerprint, removal(checked, path)),
+        HOST_KEY_ERRORS.changed(target.label, path, verdict.line, fingerprint, formatRemovalCommand(target, path)),
       );
     case 'revoked':
       return hostKeyRefused(
         'revoked',
         fingerprint,
-        HOST_KEY_FAULTS.revoked(checked.label, path, verdict.line, fingerprint),
+        HOST_KEY_ERRORS.revoked(target.label, path, verdict.line, fingerprint),
       );
     default:
       return assertNever(verdict);
   }
 }
 
-function removal(checked: CheckedHost, path: string): string {
-  const name = checked.port === 22 ? checked.host : `[${checked.host}]:${checked.port}`;
+function formatRemovalCommand(target: CheckedHost, path: string): string {
+  const name = target.port === 22 ? target.host : `[${target.host}]:${target.port}`;
   return `ssh-keygen -R '${name}' -f '${path}'`;
 }
 
 export function knownHostsUnreadable(path: string, reason: string): ConnectFailure {
-  return hostKeyRefused('known-hosts-unreadable', null, HOST_KEY_FAULTS.unreadable(path, reason));
+  return hostKeyRefused('known-hosts-unreadable', null, HOST_KEY_ERRORS.unreadable(path, reason));
 }

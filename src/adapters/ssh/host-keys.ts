@@ -1,33 +1,36 @@
 /**
- * Asks a host for all its host keys, without logging in to it, for `lockstep trust`. Owns no decision: whether a key is to be
- * trusted is a person's word (`trust.ts`). Each key is taken only after the host proved that it holds the private half.
+ * Scans a host's public keys without logging in, for `lockstep trust`. The operator decides whether to trust them
+ * (`trust.ts`). A key is returned only after the host has proved that it holds the private key.
  */
 import type { Duplex } from 'node:stream';
 import ssh2, { type ServerHostKeyAlgorithm } from 'ssh2';
 import type { SshSettings } from '../../domain/observation/cluster.ts';
 import type { Timers } from '../../ports/system.ts';
-import { CONNECT_FAULTS } from '../../messages/ssh/connect.ts';
-import { HOST_KEY_ALGORITHMS, algorithmsWith } from './algorithms.ts';
-import { orStopped } from '../../ports/abortable.ts';
-import { stopReasonOf, withBound } from './timeout.ts';
+import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
+import { HOST_KEY_ALGORITHMS, buildAlgorithms } from './algorithms.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
-import { hostKeyTypesIn } from './connection.ts';
+import { parseHostKeyTypes } from './connection.ts';
 import { type Connector, createConnector } from './connector.ts';
-import { fingerprintOf, keyTypeOf } from './known-hosts.ts';
-import { messageOf } from './remote-text.ts';
+import { computeFingerprint, parseKeyType } from './known-hosts.ts';
+import { formatErrorMessage } from './remote-text.ts';
 
 export interface ScanTarget {
-  /** For texts, such as the member's name. */
+  /** Name of the host in messages, such as the member name. */
   readonly label: string;
   readonly host: string;
   readonly port: number;
-  /** The way there (`jump`, with the login for it) and `timeoutMs`. The host's own login is not used. */
+  /**
+   * Provides the jump host, the credentials for that jump host and the timeout. Lockstep does not log in to the scanned
+   * host.
+   */
   readonly ssh: SshSettings;
 }
 
 export interface PresentedHostKey {
   readonly keyType: string;
-  /** Wire format. */
+  /** The public key in SSH wire format. */
   readonly key: Buffer;
   /** `SHA256:…`, as OpenSSH prints it. */
   readonly fingerprint: string;
@@ -39,42 +42,46 @@ export type ScanResult =
 
 export interface ScanOptions {
   readonly timers: Timers;
-  /** As for the transport; used only to log in to a jump host. */
+  /** Path of the SSH agent socket. Used only to log in to a jump host. */
   readonly agentSocket?: string | null;
 }
 
 export interface HostKeyScanner {
-  /** Resolves, never rejects. Ends early at a key of which `isKnown` says so: the host is the right one, and no question is left. */
+  /**
+   * Scans a host's keys. Stops at the first key that `isKnown` accepts, because that key already proves the host's
+   * identity. Never rejects.
+   */
   scan(target: ScanTarget, isKnown?: (key: Buffer) => boolean): Promise<ScanResult>;
   close(): void;
 }
 
 /**
- * All hosts behind a bastion are asked over one connection to it. A host is asked for one key after the other, and only for those that
- * it has: each question is a connection without a login, and OpenSSH shuts out an address that makes many.
+ * Creates a scanner that shares one connection to each jump host. A host's keys are requested one at a time and only
+ * for the types that it offers, because each request is an unauthenticated connection and OpenSSH blocks addresses that
+ * make too many.
  */
 export function createHostKeyScanner(options: ScanOptions): HostKeyScanner {
-  const life = new AbortController();
+  const shutdown = new AbortController();
   const connector = createConnector({
     timers: options.timers,
     agentSocket: options.agentSocket ?? null,
     keepaliveMs: 10_000,
     maxConcurrentConnects: 16,
-    life: life.signal,
+    shutdownSignal: shutdown.signal,
   });
   return {
     scan: (target, isKnown = () => false) =>
-      withBound(options.timers, target.ssh.timeoutMs, life.signal, (signal) =>
-        askInTurn({ connector, target, signal, isKnown }),
+      withTimeout(options.timers, target.ssh.timeoutMs, shutdown.signal, (signal) =>
+        scanKeyTypes({ connector, target, signal, isKnown }),
       ),
     close() {
-      life.abort('closed');
+      shutdown.abort('closed');
       connector.close();
     },
   };
 }
 
-/** For one host. */
+/** Scans a single host with a temporary scanner. */
 export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Promise<ScanResult> {
   const scanner = createHostKeyScanner(options);
   try {
@@ -84,60 +91,63 @@ export async function scanHostKeys(target: ScanTarget, options: ScanOptions): Pr
   }
 }
 
-interface Question {
+interface ScanContext {
   readonly connector: Connector;
   readonly target: ScanTarget;
   readonly signal: AbortSignal;
   readonly isKnown: (key: Buffer) => boolean;
 }
 
-async function askInTurn({ connector, target, signal, isKnown }: Question): Promise<ScanResult> {
+async function scanKeyTypes({ connector, target, signal, isKnown }: ScanContext): Promise<ScanResult> {
   const keys: PresentedHostKey[] = [];
   let offered: readonly string[] | null = null;
   for (const type of HOST_KEY_ALGORITHMS.values()) {
     if (offered !== null && !type.some((algorithm) => offered?.includes(algorithm))) continue;
-    const answer = await presentedKey(connector, target, [...type], signal);
-    if (answer === null) break;
-    if ('failure' in answer) {
-      if (keys.length === 0) return { kind: 'failed', failure: answer.failure };
+    const result = await fetchHostKey(connector, target, [...type], signal);
+    if (result === null) break;
+    if ('failure' in result) {
+      if (keys.length === 0) return { kind: 'failed', failure: result.failure };
       break;
     }
-    offered = answer.offered;
-    if (answer.key === null) continue;
-    keys.push(answer.key);
-    if (isKnown(answer.key.key)) break;
+    offered = result.offered;
+    if (result.key === null) continue;
+    keys.push(result.key);
+    if (isKnown(result.key.key)) break;
   }
-  return keys.length > 0 ? { kind: 'scanned', keys } : { kind: 'failed', failure: silent(target, signal) };
+  return keys.length > 0 ? { kind: 'scanned', keys } : { kind: 'failed', failure: noKeysFailure(target, signal) };
 }
 
-function silent(target: ScanTarget, signal: AbortSignal): ConnectFailure {
+function noKeysFailure(target: ScanTarget, signal: AbortSignal): ConnectFailure {
   const label = `${target.label} (${target.host}:${target.port})`;
   return unreachable(
-    stopReasonOf(signal) === null
-      ? CONNECT_FAULTS.noKeyType(label)
-      : CONNECT_FAULTS.within(CONNECT_FAULTS.noAnswer(label), target.ssh.timeoutMs),
+    getStopReason(signal) === null
+      ? SSH_CONNECT_ERRORS.noKeyType(label)
+      : SSH_CONNECT_ERRORS.withTimeout(SSH_CONNECT_ERRORS.noAnswer(label), target.ssh.timeoutMs),
   );
 }
 
-type Answer =
-  /** `key`: null when the host has none of that type. `offered`: the algorithms that it has keys for. */
+type KeyFetchResult =
+  /**
+   * `key` is null if the host has no key of the requested type. `offered` lists the host key algorithms that the host
+   * supports.
+   */
   { readonly key: PresentedHostKey | null; readonly offered: readonly string[] } | { readonly failure: ConnectFailure };
 
-/** The host's key of one type; null when time was up. */
-async function presentedKey(
+/** Fetches the host's key of one type. Returns null on timeout. */
+async function fetchHostKey(
   connector: Connector,
   target: ScanTarget,
   type: ServerHostKeyAlgorithm[],
   signal: AbortSignal,
-): Promise<Answer | null> {
+): Promise<KeyFetchResult | null> {
   const stream = await connector.openStream(target, target.ssh, signal);
-  if (!stream.ok) return stopReasonOf(signal) === null ? { failure: stream.error } : null;
-  const key = await orStopped(handshakeOnly(stream.value, type), signal);
+  if (!stream.ok) return getStopReason(signal) === null ? { failure: stream.error } : null;
+  const key = await raceWithAbort(handshakeOnly(stream.value, type), signal);
   stream.value.destroy();
   return key ?? null;
 }
 
-function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<Answer> {
+function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<KeyFetchResult> {
   return new Promise((resolve) => {
     const client = new ssh2.Client();
     let presented: Buffer | null = null;
@@ -145,24 +155,24 @@ function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<
     const fail = (reason: string): void => resolve({ failure: unreachable(reason) });
     client.on('error', (error: Error) => {
       if (error.message.includes('no matching host key format')) resolve({ key: null, offered });
-      else fail(CONNECT_FAULTS.handshake(null, messageOf(error), true));
+      else fail(SSH_CONNECT_ERRORS.handshake(null, formatErrorMessage(error), true));
     });
-    client.on('close', () => fail(CONNECT_FAULTS.closedDuring()));
-    // Comes after the host's signature was verified, and before any login.
+    client.on('close', () => fail(SSH_CONNECT_ERRORS.closedDuring()));
+    // ssh2 emits this event after it has verified the host's signature and before authentication.
     client.on('handshake', () => {
-      const keyType = presented === null ? undefined : keyTypeOf(presented);
-      if (presented === null || keyType === undefined) fail(CONNECT_FAULTS.noKey());
-      else resolve({ key: { keyType, key: presented, fingerprint: fingerprintOf(presented) }, offered });
+      const keyType = presented === null ? undefined : parseKeyType(presented);
+      if (presented === null || keyType === undefined) fail(SSH_CONNECT_ERRORS.noKey());
+      else resolve({ key: { keyType, key: presented, fingerprint: computeFingerprint(presented) }, offered });
       stream.destroy();
     });
     client.connect({
       sock: stream,
       username: 'none',
       authHandler: [],
-      algorithms: algorithmsWith(type),
+      algorithms: buildAlgorithms(type),
       readyTimeout: 0,
       debug: (line) => {
-        offered = hostKeyTypesIn(line) ?? offered;
+        offered = parseHostKeyTypes(line) ?? offered;
       },
       hostVerifier: (key: Buffer) => {
         presented = Buffer.from(key);

@@ -1,109 +1,113 @@
 /**
- * One member: its queue, its kept connection, and the outcome of each exec. At most one exec is in flight; the next one starts
- * when the one before has its outcome. Time in the queue counts toward its limit.
- * Owns the precedence of outcomes; the facts come from `run-command.ts` and `connector.ts`.
+ * Runs commands on one member, one at a time, over a cached connection. Time spent in the queue counts toward a
+ * command's timeout. Combines the results of `connector.ts` and `run-command.ts` into one outcome, with an explicit
+ * precedence of causes.
  */
-import { envelopeOf } from '../../lxd/envelope.ts';
+import { buildEnvelope } from '../../lxd/envelope.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import type { ExecOutcome, ExecOutput, ExecRequest, Target } from '../../ports/transport.ts';
+import type { ExecOutcome, ExecOutput, ExecRequest, SshTarget } from '../../ports/transport.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { busyWords, lossWords, nothingRanWords } from '../../messages/ssh/connect.ts';
-import { stopReasonOf, withBound } from './timeout.ts';
+import { formatHostBusy, formatDisconnectReason, formatNothingRan } from '../../messages/ssh/connect.ts';
+import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
-import type { Connection } from './connection.ts';
+import type { SshConnection } from './connection.ts';
 import type { Connector } from './connector.ts';
 import { type OutputCollector, createOutputCollector } from './output.ts';
-import { createQueue, type Turn } from './queue.ts';
+import { createPriorityQueue, type Turn } from './queue.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
-export interface Lane {
-  exec(target: Target, request: ExecRequest): Promise<ExecOutcome>;
-  /** Ends the kept connection; waits for nothing. */
+export interface HostQueue {
+  exec(target: SshTarget, request: ExecRequest): Promise<ExecOutcome>;
+  /** Closes the cached connection without waiting for running commands. */
   close(): void;
 }
 
-export interface LaneDependencies {
+export interface HostQueueDeps {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
   readonly connector: Connector;
-  readonly life: AbortSignal;
+  readonly shutdownSignal: AbortSignal;
 }
 
-/** 1 MiB: the port's default. */
+/** Default output limit of the `Transport` port: 1 MiB. */
 const DEFAULT_MAX_OUTPUT_BYTES = 1024 * 1024;
 
-interface Exec {
-  readonly target: Target;
+interface QueuedExec {
+  readonly target: SshTarget;
   readonly request: ExecRequest;
   readonly requestedMs: number;
-  /** Fires at the request's limit. */
-  readonly bound: AbortSignal;
+  /** Aborted when the request times out or the transport closes. */
+  readonly timeoutSignal: AbortSignal;
 }
 
-/** A probe that times out after waiting for this share of its limit says nothing about the member. */
-const QUEUED_SHARE = 0.25;
+/**
+ * If a probe times out after spending more than this fraction of its timeout in the queue, the member is reported as
+ * busy rather than unresponsive.
+ */
+const MAX_QUEUED_FRACTION = 0.25;
 
-interface Kept {
-  readonly connection: Connection;
-  /** What the connection was made for: a changed configuration must not go on over an old one. */
-  readonly address: string;
+interface CachedConnection {
+  readonly connection: SshConnection;
+  /** The settings that the connection was opened with. The connection is not reused if they have changed. */
+  readonly connectionKey: string;
 }
 
-export function createLane(dependencies: LaneDependencies): Lane {
-  const { clock, timers, log, connector, life } = dependencies;
-  const queue = createQueue(timers);
-  let kept: Kept | null = null;
+export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
+  const { clock, timers, log, connector, shutdownSignal } = dependencies;
+  const queue = createPriorityQueue(timers);
+  let cached: CachedConnection | null = null;
 
-  function drop(): void {
-    kept?.connection.destroy();
-    kept = null;
+  function dropConnection(): void {
+    cached?.connection.destroy();
+    cached = null;
   }
 
-  function findKept(target: Target): Connection | null {
-    if (kept === null) return null;
-    if (kept.connection.isOpen() && kept.address === addressOf(target)) return kept.connection;
-    drop();
+  function reuseConnection(target: SshTarget): SshConnection | null {
+    if (cached === null) return null;
+    if (cached.connection.isOpen() && cached.connectionKey === getConnectionKey(target)) return cached.connection;
+    dropConnection();
     return null;
   }
 
-  function isLate({ request, requestedMs }: Exec): boolean {
+  function isLate({ request, requestedMs }: QueuedExec): boolean {
     return clock.monotonicMs() - requestedMs > (request.startWithinMs ?? Infinity);
   }
 
   async function attempt(
-    exec: Exec,
+    exec: QueuedExec,
     output: OutputCollector,
     signal: AbortSignal,
   ): Promise<CommandResult | ConnectFailure | 'late'> {
     const { target, request } = exec;
-    const sent = envelopeOf(request.text, target.ssh);
+    const envelope = buildEnvelope(request.text, target.ssh);
     if (isLate(exec)) return 'late';
-    const old = findKept(target);
-    if (old !== null) {
-      const result = await runCommand(old, sent, output, signal);
-      // Nothing was sent over a connection that had died unnoticed: a new one is no retry of the command.
+    const reused = reuseConnection(target);
+    if (reused !== null) {
+      const result = await runCommand(reused, envelope, output, signal);
+      // If the cached connection had already died, nothing was sent, so reconnecting cannot run the command twice.
       if (result.kind !== 'not-sent' || !result.stale) return result;
-      drop();
+      dropConnection();
     }
     const fresh = await connector.connect(target, signal);
     if (!fresh.ok) return fresh.error;
-    kept = { connection: fresh.value, address: addressOf(target) };
+    cached = { connection: fresh.value, connectionKey: getConnectionKey(target) };
     log.debug('ssh connected', { member: target.member.name });
-    return isLate(exec) ? 'late' : await runCommand(fresh.value, sent, output, signal);
+    return isLate(exec) ? 'late' : await runCommand(fresh.value, envelope, output, signal);
   }
 
-  /** Null if it was interrupted for a step, and is to be run again. */
-  async function run(exec: Exec, { preempted }: Turn): Promise<ExecOutcome | null> {
-    const { target, request, requestedMs, bound } = exec;
+  /** Runs a command during its turn. Returns null if a step preempted the command, which must then be queued again. */
+  async function run(exec: QueuedExec, { preempted }: Turn): Promise<ExecOutcome | null> {
+    const { target, request, requestedMs, timeoutSignal } = exec;
     const output = createOutputCollector(request.maxOutputBytes ?? DEFAULT_MAX_OUTPUT_BYTES);
-    const result = await attempt(exec, output, AbortSignal.any([bound, preempted]));
-    if (result === 'late') return busy();
-    // A channel that was left open would sit on the connection, and its late output in the next exec's way.
-    if (result.kind !== 'ended' || !result.complete) drop();
+    const result = await attempt(exec, output, AbortSignal.any([timeoutSignal, preempted]));
+    if (result === 'late') return busyOutcome();
+    // Close the connection unless the command finished cleanly. Late output on a leftover channel would interfere with
+    // the next command.
+    if (result.kind !== 'ended' || !result.complete) dropConnection();
     if (preempted.aborted && (result.kind !== 'ended' || !result.complete)) return null;
-    if (isRefusalInSilence(result) && output.isSilent()) output.addStderr(Buffer.from(nothingRanWords()));
-    const outcome = outcomeOf(result, bound, (complete) => ({
+    if (exitedWithCode1(result) && output.isSilent()) output.addStderr(Buffer.from(formatNothingRan()));
+    const outcome = toExecOutcome(result, timeoutSignal, (complete) => ({
       stdout: output.stdout(),
       stderr: output.stderr(),
       truncated: output.truncated() || !complete,
@@ -114,14 +118,15 @@ export function createLane(dependencies: LaneDependencies): Lane {
     return outcome;
   }
 
-  async function runInTurn(exec: Exec): Promise<ExecOutcome> {
-    const { request, requestedMs, bound } = exec;
+  async function runInTurn(exec: QueuedExec): Promise<ExecOutcome> {
+    const { request, requestedMs, timeoutSignal } = exec;
     for (;;) {
-      const turn = await queue.wait(request, bound);
-      if (turn === null) return life.aborted ? unreachable(lossWords('stopping')) : busy();
-      const wasQueued = clock.monotonicMs() - requestedMs > request.timeoutMs * QUEUED_SHARE;
+      const turn = await queue.wait(request, timeoutSignal);
+      if (turn === null)
+        return shutdownSignal.aborted ? unreachable(formatDisconnectReason('stopping')) : busyOutcome();
+      const wasQueued = clock.monotonicMs() - requestedMs > request.timeoutMs * MAX_QUEUED_FRACTION;
       const outcome = await run(exec, turn).finally(() => turn.release());
-      if (outcome?.kind === 'timed-out' && request.yields === true && wasQueued) return busy();
+      if (outcome?.kind === 'timed-out' && request.yields === true && wasQueued) return busyOutcome();
       if (outcome !== null) return outcome;
     }
   }
@@ -129,45 +134,47 @@ export function createLane(dependencies: LaneDependencies): Lane {
   return {
     exec(target, request) {
       const requestedMs = clock.monotonicMs();
-      return withBound(timers, request.timeoutMs, life, (bound) => runInTurn({ target, request, requestedMs, bound }));
+      return withTimeout(timers, request.timeoutMs, shutdownSignal, (timeoutSignal) =>
+        runInTurn({ target, request, requestedMs, timeoutSignal }),
+      );
     },
-    close: drop,
+    close: dropConnection,
   };
 }
 
-function busy(): ExecOutcome {
-  return { kind: 'unreachable', reason: busyWords(), isBusy: true };
+function busyOutcome(): ExecOutcome {
+  return { kind: 'unreachable', reason: formatHostBusy(), isBusy: true };
 }
 
-function isRefusalInSilence(result: CommandResult | ConnectFailure): boolean {
+function exitedWithCode1(result: CommandResult | ConnectFailure): boolean {
   return result.kind === 'ended' && result.complete && result.exit.kind === 'exited' && result.exit.code === 1;
 }
 
-function addressOf({ member, ssh }: Target): string {
+function getConnectionKey({ member, ssh }: SshTarget): string {
   const { user, keyPath, agent, knownHostsPath, jump } = ssh;
   return JSON.stringify([member.host, member.port, user, keyPath, agent, knownHostsPath, jump]);
 }
 
-function outcomeOf(
+function toExecOutcome(
   result: CommandResult | ConnectFailure,
   signal: AbortSignal,
-  outputOf: (complete: boolean) => ExecOutput,
+  getOutput: (complete: boolean) => ExecOutput,
 ): ExecOutcome {
-  if (result.kind === 'ended') return { ...result.exit, ...outputOf(result.complete) };
-  const stopped = stopReasonOf(signal);
-  if (stopped === 'expired') return { kind: 'timed-out', ...outputOf(false) };
+  if (result.kind === 'ended') return { ...result.exit, ...getOutput(result.complete) };
+  const stopped = getStopReason(signal);
+  if (stopped === 'expired') return { kind: 'timed-out', ...getOutput(false) };
   switch (result.kind) {
     case 'stopped':
-      return { kind: 'lost', reason: lossWords('ours'), ...outputOf(false) };
+      return { kind: 'lost', reason: formatDisconnectReason('ours'), ...getOutput(false) };
     case 'lost':
-      return { kind: 'lost', reason: result.reason, ...outputOf(false) };
+      return { kind: 'lost', reason: result.reason, ...getOutput(false) };
     case 'not-sent':
       return unreachable(result.reason);
     case 'host-key-refused':
     case 'auth-failed':
       return result;
     case 'unreachable':
-      return stopped === 'closed' ? unreachable(lossWords('stopping')) : result;
+      return stopped === 'closed' ? unreachable(formatDisconnectReason('stopping')) : result;
     default:
       return assertNever(result);
   }

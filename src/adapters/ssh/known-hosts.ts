@@ -1,10 +1,9 @@
 /**
- * Reads a known_hosts file and says whether a presented key is the host's: fail-closed, as `sshd(8)` describes the format.
- * Owns parsing, name matching and the verdict; opens no connection and writes nothing (`known-hosts-file.ts` reads the file,
- * `append-known-hosts.ts` writes). Certificate authorities are not supported: their lines never vouch for a plain key.
+ * Parses known_hosts files in the format described in `sshd(8)` and checks presented host keys against them, failing
+ * closed. This module does no I/O. Certificate authorities are not supported, and their lines never match a plain key.
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { readTextFile } from '../../domain/common/text-file.ts';
+import { decodeTextFile } from '../../domain/common/text-file.ts';
 
 type KnownHostsMarker = 'revoked' | 'cert-authority';
 
@@ -12,7 +11,7 @@ export interface KnownHostsEntry {
   /** 1-based line number in the file. */
   readonly line: number;
   readonly marker: KnownHostsMarker | null;
-  /** The names field as written: a comma list of patterns, or one hashed name. */
+  /** The host names field as written: a comma-separated list of patterns, or one hashed name. */
   readonly names: string;
   readonly keyType: string;
   /** The public key in SSH wire format. */
@@ -21,13 +20,13 @@ export interface KnownHostsEntry {
 
 export interface KnownHosts {
   readonly entries: readonly KnownHostsEntry[];
-  /** Lines that are neither blank, nor comment, nor a valid entry, such as half a key. They vouch for nothing. */
+  /** Lines that are not blank, a comment or a valid entry, such as a truncated key. They never match a key. */
   readonly malformed: readonly Pick<KnownHostsEntry, 'line' | 'names'>[];
 }
 
 export type HostKeyVerdict =
   | { readonly kind: 'known'; readonly line: number }
-  /** `otherTypes`: the host has keys here, but none of the presented type. */
+  /** `otherTypes` lists the key types known for the host when none has the presented type. */
   | { readonly kind: 'unknown'; readonly otherTypes: readonly string[] }
   | { readonly kind: 'changed'; readonly line: number }
   | { readonly kind: 'revoked'; readonly line: number };
@@ -38,7 +37,7 @@ const BASE64 = /^[A-Za-z0-9+/]+={0,2}$/;
 export function parseKnownHosts(bytes: Uint8Array): KnownHosts {
   const entries: KnownHostsEntry[] = [];
   const malformed: Pick<KnownHostsEntry, 'line' | 'names'>[] = [];
-  for (const [index, raw] of readTextFile(bytes).text.split('\n').entries()) {
+  for (const [index, raw] of decodeTextFile(bytes).text.split('\n').entries()) {
     const line = raw.replace(/^[ \t]+/, '');
     if (line === '' || line.startsWith('#')) continue;
     const entry = parseEntry(line, index + 1);
@@ -52,27 +51,32 @@ function parseEntry(line: string, number: number): KnownHostsEntry | undefined {
   const fields = line.split(/[ \t]+/);
   let marker: KnownHostsMarker | null = null;
   if (fields[0]?.startsWith('@') === true) {
-    const word = fields.shift();
-    if (word === '@revoked') marker = 'revoked';
-    else if (word === '@cert-authority') marker = 'cert-authority';
+    const markerField = fields.shift();
+    if (markerField === '@revoked') marker = 'revoked';
+    else if (markerField === '@cert-authority') marker = 'cert-authority';
     else return undefined;
   }
   const [names, keyType, encoded] = fields;
   if (names === undefined || names === '' || keyType === undefined || encoded === undefined) return undefined;
   if (!BASE64.test(encoded)) return undefined;
   const key = Buffer.from(encoded, 'base64');
-  return keyTypeOf(key) === keyType && isWhole(key) ? { line: number, marker, names, keyType, key } : undefined;
+  return parseKeyType(key) === keyType && isCompleteKey(key)
+    ? { line: number, marker, names, keyType, key }
+    : undefined;
 }
 
-/** A key is a row of fields, each behind its length, up to its end (RFC 4253, 6.6). A mail program may have cut it. */
-function isWhole(key: Buffer): boolean {
+/**
+ * Whether the key consists entirely of length-prefixed fields (RFC 4253, 6.6). Detects keys that were truncated, for
+ * example by an email client.
+ */
+function isCompleteKey(key: Buffer): boolean {
   let at = 0;
   while (at + 4 <= key.length) at += 4 + key.readUInt32BE(at);
   return at === key.length;
 }
 
-/** The type name inside a wire-format public key, or undefined when it isn't one. */
-export function keyTypeOf(key: Uint8Array): string | undefined {
+/** Returns the key type of a public key in SSH wire format, or undefined if the data is not such a key. */
+export function parseKeyType(key: Uint8Array): string | undefined {
   const bytes = Buffer.from(key.buffer, key.byteOffset, key.byteLength);
   if (bytes.length < 5) return undefined;
   const length = bytes.readUInt32BE(0);
@@ -80,13 +84,16 @@ export function keyTypeOf(key: Uint8Array): string | undefined {
   return bytes.toString('latin1', 4, 4 + length);
 }
 
-/** The name under which OpenSSH files a host: bare for port 22, else `[host]:port`; lower case. */
-export function knownHostsName(host: string, port: number): string {
+/** Formats a host as OpenSSH lists it in known_hosts, in lowercase: `host` for port 22, otherwise `[host]:port`. */
+export function formatKnownHostsName(host: string, port: number): string {
   const lower = host.toLowerCase();
   return port === 22 ? lower : `[${lower}]:${port}`;
 }
 
-/** Whether an entry speaks about `name` (as `knownHostsName` gives it). A negated pattern that matches excludes the whole line. */
+/**
+ * Whether an entry applies to `name`, as formatted by `formatKnownHostsName`. A matching negated pattern excludes the
+ * whole line.
+ */
 function matchesEntry(entry: Pick<KnownHostsEntry, 'names'>, name: string): boolean {
   if (entry.names.startsWith('|')) return matchesHashed(entry.names, name);
   let matched = false;
@@ -109,7 +116,10 @@ function matchesHashed(hashed: string, name: string): boolean {
   return expected.length === actual.length && timingSafeEqual(expected, actual);
 }
 
-/** `*` any run, `?` any one character. Linear: a hostile pattern must not be able to hang the check. */
+/**
+ * Matches a pattern in which `*` is any sequence and `?` is any one character. Avoids exponential backtracking, so that
+ * a malicious pattern cannot hang the check.
+ */
 function matchesPattern(pattern: string, name: string): boolean {
   let p = 0;
   let n = 0;
@@ -133,83 +143,86 @@ function matchesPattern(pattern: string, name: string): boolean {
   return p === pattern.length;
 }
 
-/** The first line that speaks about this host and can't be read, or null. */
-export function malformedFor(known: KnownHosts, host: string, port: number): number | null {
-  const name = knownHostsName(host, port);
-  return known.malformed.find((entry) => matchesEntry(entry, name))?.line ?? null;
+/** Returns the number of the first malformed line for this host, or null if there is none. */
+export function findMalformedLine(knownHosts: KnownHosts, host: string, port: number): number | null {
+  const name = formatKnownHostsName(host, port);
+  return knownHosts.malformed.find((entry) => matchesEntry(entry, name))?.line ?? null;
 }
 
-/** Entries about one host, in file order. */
-export function entriesFor(known: KnownHosts, host: string, port: number): readonly KnownHostsEntry[] {
-  const name = knownHostsName(host, port);
-  const index = indexOf(known);
-  const asked = index.asked.get(name);
-  if (asked !== undefined) return asked;
-  const isOf = (entry: KnownHostsEntry): boolean => matchesEntry(entry, name);
-  const hashed = [...index.hashed].filter(isOf);
-  // It is the hash of one name, and so of no other host.
+/** Returns the entries that apply to a host, in file order. */
+export function findHostEntries(knownHosts: KnownHosts, host: string, port: number): readonly KnownHostsEntry[] {
+  const name = formatKnownHostsName(host, port);
+  const index = getIndex(knownHosts);
+  const cached = index.lookupCache.get(name);
+  if (cached !== undefined) return cached;
+  const matchesHost = (entry: KnownHostsEntry): boolean => matchesEntry(entry, name);
+  const hashed = [...index.hashed].filter(matchesHost);
+  // A hashed entry matches only one name, so it does not need to be tested against other hosts.
   for (const entry of hashed) index.hashed.delete(entry);
-  const found = [...(index.named.get(name) ?? []), ...index.patterns.filter(isOf), ...hashed];
+  const found = [...(index.named.get(name) ?? []), ...index.patterns.filter(matchesHost), ...hashed];
   found.sort((a, b) => a.line - b.line);
-  index.asked.set(name, found);
+  index.lookupCache.set(name, found);
   return found;
 }
 
-/** Every line read for every member is, with thousands of both, what a start spends its time on. */
-interface Index {
-  /** Lines with plain names alone, under each of them. */
+/**
+ * Lookup index for a known_hosts file. With thousands of lines and members, checking every line for every member would
+ * dominate startup time.
+ */
+interface KnownHostsIndex {
+  /** Entries without wildcards or hashes, keyed by each of their host names. */
   readonly named: ReadonlyMap<string, readonly KnownHostsEntry[]>;
   readonly patterns: readonly KnownHostsEntry[];
-  /** Those of which nobody has found out yet whose they are. */
+  /** Hashed entries that have not been matched to a host yet. */
   readonly hashed: Set<KnownHostsEntry>;
-  readonly asked: Map<string, readonly KnownHostsEntry[]>;
+  readonly lookupCache: Map<string, readonly KnownHostsEntry[]>;
 }
 
-const indexes = new WeakMap<KnownHosts, Index>();
+const indexes = new WeakMap<KnownHosts, KnownHostsIndex>();
 
-function indexOf(known: KnownHosts): Index {
-  const made = indexes.get(known);
-  if (made !== undefined) return made;
+function getIndex(knownHosts: KnownHosts): KnownHostsIndex {
+  const existing = indexes.get(knownHosts);
+  if (existing !== undefined) return existing;
   const named = new Map<string, KnownHostsEntry[]>();
   const isHashed = ({ names }: KnownHostsEntry): boolean => names.startsWith('|');
   const isPattern = (entry: KnownHostsEntry): boolean => !isHashed(entry) && /[*?!]/.test(entry.names);
-  for (const entry of known.entries) {
+  for (const entry of knownHosts.entries) {
     if (isHashed(entry) || isPattern(entry)) continue;
     for (const name of new Set(entry.names.toLowerCase().split(','))) {
-      const same = named.get(name);
-      if (same === undefined) named.set(name, [entry]);
-      else same.push(entry);
+      const matching = named.get(name);
+      if (matching === undefined) named.set(name, [entry]);
+      else matching.push(entry);
     }
   }
-  const index: Index = {
+  const index: KnownHostsIndex = {
     named,
-    patterns: known.entries.filter(isPattern),
-    hashed: new Set(known.entries.filter(isHashed)),
-    asked: new Map(),
+    patterns: knownHosts.entries.filter(isPattern),
+    hashed: new Set(knownHosts.entries.filter(isHashed)),
+    lookupCache: new Map(),
   };
-  indexes.set(known, index);
+  indexes.set(knownHosts, index);
   return index;
 }
 
 /**
- * The verdict on a presented key, given the entries about its host. A revocation of that very key wins over everything; a key
- * of the same type that differs is a change; keys of other types alone leave it unknown, as in OpenSSH.
+ * Checks a presented key against its host's entries. A revocation of that key takes precedence. A different key of the
+ * same type means that the key has changed. If only other key types are listed, the key is unknown, as in OpenSSH.
  */
-export function judgeHostKey(entries: readonly KnownHostsEntry[], key: Uint8Array): HostKeyVerdict {
+export function checkHostKey(entries: readonly KnownHostsEntry[], key: Uint8Array): HostKeyVerdict {
   const presented = Buffer.from(key.buffer, key.byteOffset, key.byteLength);
-  const same = entries.filter((entry) => entry.key.equals(presented));
-  const revoked = same.find((entry) => entry.marker === 'revoked');
+  const matching = entries.filter((entry) => entry.key.equals(presented));
+  const revoked = matching.find((entry) => entry.marker === 'revoked');
   if (revoked !== undefined) return { kind: 'revoked', line: revoked.line };
-  const plain = same.find((entry) => entry.marker === null);
-  if (plain !== undefined) return { kind: 'known', line: plain.line };
-  const type = keyTypeOf(presented);
-  const other = entries.filter((entry) => entry.marker === null);
-  const changed = other.find((entry) => entry.keyType === type);
+  const trusted = matching.find((entry) => entry.marker === null);
+  if (trusted !== undefined) return { kind: 'known', line: trusted.line };
+  const type = parseKeyType(presented);
+  const hostKeys = entries.filter((entry) => entry.marker === null);
+  const changed = hostKeys.find((entry) => entry.keyType === type);
   if (changed !== undefined) return { kind: 'changed', line: changed.line };
-  return { kind: 'unknown', otherTypes: [...new Set(other.map((entry) => entry.keyType))] };
+  return { kind: 'unknown', otherTypes: [...new Set(hostKeys.map((entry) => entry.keyType))] };
 }
 
-/** `SHA256:` and unpadded base64, as OpenSSH prints it. */
-export function fingerprintOf(key: Uint8Array): string {
+/** Computes a key's fingerprint as OpenSSH prints it: `SHA256:` followed by unpadded base64. */
+export function computeFingerprint(key: Uint8Array): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }

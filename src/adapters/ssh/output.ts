@@ -1,9 +1,10 @@
 /**
- * Collects the output of one command as bytes, up to a cap for each stream. What is beyond is dropped and said so, so that a
- * chatty member can't fill the memory; bytes are never decoded here, so that a character split over two packets survives.
+ * Collects the output of one command, up to a size limit per stream. Excess output is dropped and flagged, so that a
+ * member cannot exhaust Lockstep's memory. Output is not decoded here, because a character may be split across packets.
  *
- * Standard output is what the text itself said: it begins after the command's own first line. What a login shell says before, with or
- * without an end of line, is dropped there; when the text never began, it is the reason, and stands with standard error.
+ * Standard output starts after `BEGIN_LINE`, which is printed just before the script runs. Anything that the login
+ * shell prints earlier is discarded. If the script never starts, that earlier output explains why and is reported as
+ * part of standard error.
  */
 import { BEGIN_LINE } from '../../lxd/envelope.ts';
 
@@ -12,60 +13,62 @@ export interface OutputCollector {
   addStderr(chunk: Uint8Array): void;
   stdout(): Uint8Array;
   stderr(): Uint8Array;
-  /** True while the text has not begun and nothing else was said either. */
+  /** Whether the script has not started and there has been no other output. */
   isSilent(): boolean;
-  /** True once a byte was dropped on either stream. */
+  /** Whether any output was dropped because of the size limit. */
   truncated(): boolean;
 }
 
-interface Stream {
-  /** Chunks are copied into one buffer: keeping views would keep the network's 64 KiB slabs alive behind each of them. */
+interface OutputBuffer {
+  /**
+   * Chunks are copied into one buffer, because keeping views would retain the 64 KiB network buffer behind each chunk.
+   */
   buffer: Buffer;
   length: number;
   dropped: boolean;
 }
 
-const FIRST_BYTES = 4096;
-/** Of what is said before the text begins; a greeting is shorter. */
-const LONGEST_GREETING = 16_384;
+const INITIAL_BUFFER_BYTES = 4096;
+/** Limit for output that precedes the script, such as a login banner. */
+const MAX_PREAMBLE_BYTES = 16_384;
 
 export function createOutputCollector(maxBytes: number): OutputCollector {
-  const out = createStream();
-  const err = createStream();
-  const greeting = createStream();
-  /** The last bytes before the text began, in which the first line may have come in part. */
+  const out = createOutputBuffer();
+  const err = createOutputBuffer();
+  const preamble = createOutputBuffer();
+  /** The most recent bytes before the script starts, kept because `BEGIN_LINE` may be split across chunks. */
   let tail = Buffer.alloc(0);
-  let begun = false;
-  const greet = (chunk: Uint8Array): void => {
-    const seen = Buffer.concat([tail, chunk]);
-    const at = seen.indexOf(BEGIN_LINE);
-    begun = at >= 0;
-    if (begun) add(out, seen.subarray(at + BEGIN_LINE.length), maxBytes);
-    else add(greeting, chunk, LONGEST_GREETING);
-    tail = begun ? Buffer.alloc(0) : Buffer.from(seen.subarray(-(BEGIN_LINE.length - 1)));
+  let hasStarted = false;
+  const scanForBeginLine = (chunk: Uint8Array): void => {
+    const combined = Buffer.concat([tail, chunk]);
+    const at = combined.indexOf(BEGIN_LINE);
+    hasStarted = at >= 0;
+    if (hasStarted) append(out, combined.subarray(at + BEGIN_LINE.length), maxBytes);
+    else append(preamble, chunk, MAX_PREAMBLE_BYTES);
+    tail = hasStarted ? Buffer.alloc(0) : Buffer.from(combined.subarray(-(BEGIN_LINE.length - 1)));
   };
   return {
-    addStdout: (chunk) => (begun ? add(out, chunk, maxBytes) : greet(chunk)),
-    addStderr: (chunk) => add(err, chunk, maxBytes),
-    stdout: () => bytesOf(out),
+    addStdout: (chunk) => (hasStarted ? append(out, chunk, maxBytes) : scanForBeginLine(chunk)),
+    addStderr: (chunk) => append(err, chunk, maxBytes),
+    stdout: () => getBytes(out),
     stderr: () =>
-      begun || greeting.length === 0 ? bytesOf(err) : Buffer.concat([bytesOf(greeting), NEWLINE, bytesOf(err)]),
-    isSilent: () => !begun && greeting.length === 0 && err.length === 0,
-    truncated: () => out.dropped || err.dropped || (!begun && greeting.dropped),
+      hasStarted || preamble.length === 0 ? getBytes(err) : Buffer.concat([getBytes(preamble), NEWLINE, getBytes(err)]),
+    isSilent: () => !hasStarted && preamble.length === 0 && err.length === 0,
+    truncated: () => out.dropped || err.dropped || (!hasStarted && preamble.dropped),
   };
 }
 
 const NEWLINE = Buffer.from('\n');
 
-function createStream(): Stream {
+function createOutputBuffer(): OutputBuffer {
   return { buffer: Buffer.alloc(0), length: 0, dropped: false };
 }
 
-function bytesOf(stream: Stream): Buffer {
+function getBytes(stream: OutputBuffer): Buffer {
   return stream.buffer.subarray(0, stream.length);
 }
 
-function add(stream: Stream, chunk: Uint8Array, maxBytes: number): void {
+function append(stream: OutputBuffer, chunk: Uint8Array, maxBytes: number): void {
   const size = Math.min(chunk.byteLength, Math.max(0, maxBytes - stream.length));
   if (size < chunk.byteLength) stream.dropped = true;
   if (size === 0) return;
@@ -74,9 +77,11 @@ function add(stream: Stream, chunk: Uint8Array, maxBytes: number): void {
   stream.length += size;
 }
 
-function reserve(stream: Stream, needed: number, maxBytes: number): void {
+function reserve(stream: OutputBuffer, needed: number, maxBytes: number): void {
   if (needed <= stream.buffer.length) return;
-  const grown = Buffer.allocUnsafeSlow(Math.min(Math.max(needed, stream.buffer.length * 2, FIRST_BYTES), maxBytes));
+  const grown = Buffer.allocUnsafeSlow(
+    Math.min(Math.max(needed, stream.buffer.length * 2, INITIAL_BUFFER_BYTES), maxBytes),
+  );
   grown.set(stream.buffer.subarray(0, stream.length));
   stream.buffer = grown;
 }

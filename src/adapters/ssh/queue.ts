@@ -1,16 +1,19 @@
-/** The order of one member's commands: one at a time, and those that yield come last. */
+/**
+ * Priority queue that runs one command at a time on a member. Low-priority commands (`yields`) run last and can be
+ * preempted.
+ */
 import type { Timers } from '../../ports/system.ts';
 import type { ExecRequest } from '../../ports/transport.ts';
-import { orStopped } from '../../ports/abortable.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
 
 export interface Turn {
-  /** Fires when a step can wait no longer for this command, which yields. */
+  /** Aborted when this low-priority command must stop because a step cannot wait any longer. */
   readonly preempted: AbortSignal;
   release(): void;
 }
 
-export interface Queue {
-  /** Null if `signal` fires first. */
+export interface PriorityQueue {
+  /** Waits for the command's turn. Returns null if `signal` is aborted first. */
   wait(request: Pick<ExecRequest, 'yields' | 'startWithinMs'>, signal: AbortSignal): Promise<Turn | null>;
 }
 
@@ -20,11 +23,11 @@ interface Waiter {
   readonly start: () => void;
 }
 
-export function createQueue(timers: Timers): Queue {
+export function createPriorityQueue(timers: Timers): PriorityQueue {
   const waiting: Waiter[] = [];
   let current: Waiter | null = null;
 
-  function leave(waiter: Waiter): void {
+  function remove(waiter: Waiter): void {
     if (current === waiter) current = null;
     if (waiting.includes(waiter)) waiting.splice(waiting.indexOf(waiter), 1);
     advance();
@@ -50,13 +53,14 @@ export function createQueue(timers: Timers): Queue {
       const waiter = { yields, preempt: new AbortController(), start };
       waiting.push(waiter);
       advance();
-      const over = new AbortController();
-      // The other half of the time is left for connecting again.
-      if (current !== waiter && startWithinMs !== undefined) void preemptAfter(startWithinMs / 2, over.signal);
-      const hasTurn = await orStopped(turn, signal);
-      over.abort();
-      if (hasTurn === true) return { preempted: waiter.preempt.signal, release: () => leave(waiter) };
-      leave(waiter);
+      const cancelPreemption = new AbortController();
+      // Preempt after half of the start deadline, which leaves the other half for reconnecting.
+      if (current !== waiter && startWithinMs !== undefined)
+        void preemptAfter(startWithinMs / 2, cancelPreemption.signal);
+      const hasTurn = await raceWithAbort(turn, signal);
+      cancelPreemption.abort();
+      if (hasTurn === true) return { preempted: waiter.preempt.signal, release: () => remove(waiter) };
+      remove(waiter);
       return null;
     },
   };

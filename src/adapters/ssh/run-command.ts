@@ -1,131 +1,136 @@
 /**
- * Runs one command on an open connection and says what became of it. Owns the distinction that all safety here rests on: was
- * the command sent, and did it end? Knows no queue, no time-out and no target.
+ * Runs one command on an open connection. The result states whether the command was sent and whether it finished, which
+ * is what the safety of every retry depends on. Queueing and timeouts are the caller's responsibility.
  */
 import type { ClientChannel } from 'ssh2';
 import type { Envelope } from '../../lxd/envelope.ts';
-import { lossWords, notStartedWords } from '../../messages/ssh/connect.ts';
-import { stopReasonOf } from './timeout.ts';
-import type { Connection } from './connection.ts';
+import { formatDisconnectReason, formatCommandNotStarted } from '../../messages/ssh/connect.ts';
+import { getStopReason } from './timeout.ts';
+import type { SshConnection } from './connection.ts';
 import type { OutputCollector } from './output.ts';
-import { messageOf } from './remote-text.ts';
+import { formatErrorMessage } from './remote-text.ts';
 
-type Exit =
+type ExitStatus =
   | { readonly kind: 'exited'; readonly code: number }
   | { readonly kind: 'signalled'; readonly signal: string };
 
 export type CommandResult =
-  /** The command ended. `complete` is false when its output may be cut, because the channel did not close after it. */
-  | { readonly kind: 'ended'; readonly exit: Exit; readonly complete: boolean }
-  /** Nothing was sent. `stale`: the connection was gone, so a new one may do. */
+  /**
+   * The command finished. `complete` is false if its channel did not close afterward, so the output may be incomplete.
+   */
+  | { readonly kind: 'ended'; readonly exit: ExitStatus; readonly complete: boolean }
+  /** The command was not sent. `stale` is true if the connection was already dead, so a new connection may succeed. */
   | { readonly kind: 'not-sent'; readonly stale: boolean; readonly reason: string }
-  /** It was sent, or may have been, and nobody can say what became of it. */
+  /** The command was sent, or may have been, and its result is unknown. */
   | { readonly kind: 'lost'; readonly reason: string }
   | { readonly kind: 'stopped' };
 
-/** Resolves, never rejects. */
+/** Sends the command and waits for its result. Never rejects. */
 export function runCommand(
-  connection: Connection,
-  sent: Envelope,
+  connection: SshConnection,
+  envelope: Envelope,
   output: OutputCollector,
   signal: AbortSignal,
 ): Promise<CommandResult> {
   return new Promise((resolve) => {
-    let forget = (): void => undefined;
+    let unsubscribe = (): void => undefined;
     const settled = (result: CommandResult): void => {
-      forget();
+      unsubscribe();
       resolve(result);
     };
-    const ending = createEnding(settled, signal);
-    if (ending.isSettled()) return;
+    const tracker = createResultTracker(settled, signal);
+    if (tracker.isSettled()) return;
     try {
-      connection.client.exec(sent.command, (error, channel) => {
-        if (error === undefined || error === null) attach(channel, sent.input, output, ending, connection);
-        else ending.settle(describeRefusal(error, connection));
+      connection.client.exec(envelope.command, (error, channel) => {
+        if (error === undefined || error === null) attachChannel(channel, envelope.input, output, tracker, connection);
+        else tracker.settle(classifyExecError(error, connection));
       });
     } catch (error) {
-      // Thrown before anything is written, when the socket is gone already.
-      ending.settle({ kind: 'not-sent', stale: true, reason: messageOf(error) });
+      // ssh2 throws before writing anything if the socket is already closed.
+      tracker.settle({ kind: 'not-sent', stale: true, reason: formatErrorMessage(error) });
       return;
     }
-    forget = connection.whenClosed((reason) => ending.lose(reason));
-    if (ending.isSettled()) forget();
+    unsubscribe = connection.whenClosed((reason) => tracker.lose(reason));
+    if (tracker.isSettled()) unsubscribe();
   });
 }
 
-interface Ending {
+interface ResultTracker {
   isSettled(): boolean;
   settle(result: CommandResult): void;
-  /** The member said how the command ended; its output may still be under way. */
-  exit(exit: Exit): void;
+  /** Records the exit status reported by the member. More output may still arrive. */
+  exit(exit: ExitStatus): void;
   finish(): void;
   lose(reason: string): void;
 }
 
-function createEnding(resolve: (result: CommandResult) => void, signal: AbortSignal): Ending {
+function createResultTracker(resolve: (result: CommandResult) => void, signal: AbortSignal): ResultTracker {
   let settled = false;
-  let seen: Exit | null = null;
+  let exitStatus: ExitStatus | null = null;
   const settle = (result: CommandResult): void => {
     if (settled) return;
     settled = true;
     signal.removeEventListener('abort', stop);
     resolve(result);
   };
-  // A known exit takes precedence over a time-out and over a loss.
-  const stop = (): void => settle(seen === null ? { kind: 'stopped' } : { kind: 'ended', exit: seen, complete: false });
+  // A known exit status takes precedence over a timeout or a lost connection.
+  const stop = (): void =>
+    settle(exitStatus === null ? { kind: 'stopped' } : { kind: 'ended', exit: exitStatus, complete: false });
   signal.addEventListener('abort', stop, { once: true });
-  if (stopReasonOf(signal) !== null) stop();
+  if (getStopReason(signal) !== null) stop();
   return {
     isSettled: () => settled,
     settle,
     exit: (exit) => {
-      seen ??= exit;
+      exitStatus ??= exit;
     },
     finish: () => {
-      if (seen === null) settle({ kind: 'lost', reason: lossWords('no-exit') });
-      else settle({ kind: 'ended', exit: seen, complete: true });
+      if (exitStatus === null) settle({ kind: 'lost', reason: formatDisconnectReason('no-exit') });
+      else settle({ kind: 'ended', exit: exitStatus, complete: true });
     },
-    lose: (reason) => settle(seen === null ? { kind: 'lost', reason } : { kind: 'ended', exit: seen, complete: false }),
+    lose: (reason) =>
+      settle(exitStatus === null ? { kind: 'lost', reason } : { kind: 'ended', exit: exitStatus, complete: false }),
   };
 }
 
-function attach(
+function attachChannel(
   channel: ClientChannel,
   input: Uint8Array,
   output: OutputCollector,
-  ending: Ending,
-  connection: Connection,
+  tracker: ResultTracker,
+  connection: SshConnection,
 ): void {
   channel.on('data', (chunk: Buffer) => {
-    if (!ending.isSettled()) output.addStdout(chunk);
+    if (!tracker.isSettled()) output.addStdout(chunk);
   });
   channel.stderr.on('data', (chunk: Buffer) => {
-    if (!ending.isSettled()) output.addStderr(chunk);
+    if (!tracker.isSettled()) output.addStderr(chunk);
   });
   channel.on('exit', (code: number | null, signalName?: string) => {
-    if (typeof code === 'number') ending.exit({ kind: 'exited', code });
-    else ending.exit({ kind: 'signalled', signal: signalName ?? 'unknown' });
+    if (typeof code === 'number') tracker.exit({ kind: 'exited', code });
+    else tracker.exit({ kind: 'signalled', signal: signalName ?? 'unknown' });
   });
-  channel.on('error', (error: Error) => ending.lose(messageOf(error)));
-  // Standard error has its own end: an exit is not complete before both streams are drained.
-  let open = 2;
-  const closed = (): void => {
-    open -= 1;
-    // Channels close with their connection too: then it is for `whenClosed` to say what happened.
-    if (open === 0 && connection.isOpen()) ending.finish();
+  channel.on('error', (error: Error) => tracker.lose(formatErrorMessage(error)));
+  // Standard error closes separately, and the output is complete only when both streams have been drained.
+  let openStreams = 2;
+  const onStreamClosed = (): void => {
+    openStreams -= 1;
+    // Channels also close when the connection is lost. In that case, `whenClosed` reports the result.
+    if (openStreams === 0 && connection.isOpen()) tracker.finish();
   };
-  channel.once('close', closed);
-  channel.stderr.once('close', closed);
+  channel.once('close', onStreamClosed);
+  channel.stderr.once('close', onStreamClosed);
   channel.end(input);
 }
 
-function describeRefusal(error: Error, connection: Connection): CommandResult {
-  // The server refused to open a channel, by RFC 4254 §5.1: the request to run was never made.
-  if ('reason' in error) return { kind: 'not-sent', stale: false, reason: messageOf(error) };
-  // ssh2's words for a loss before the channel was open.
+function classifyExecError(error: Error, connection: SshConnection): CommandResult {
+  // The server refused to open a channel (RFC 4254 §5.1), so the exec request was never sent.
+  if ('reason' in error) return { kind: 'not-sent', stale: false, reason: formatErrorMessage(error) };
+  // ssh2 reports this error if the connection is lost before the channel is open.
   if (error.message === 'No response from server')
-    return { kind: 'not-sent', stale: true, reason: lossWords('not-sent') };
-  // Left is "Unable to exec", which ssh2 says for a refusal and for a loss after the request: unknown, so `lost`.
-  if (!connection.isOpen()) return { kind: 'lost', reason: lossWords('starting') };
-  return { kind: 'lost', reason: notStartedWords(messageOf(error)) };
+    return { kind: 'not-sent', stale: true, reason: formatDisconnectReason('not-sent') };
+  // The remaining error is "Unable to exec", which ssh2 uses both for a rejected request and for a connection lost
+  // after the request. The result is unknown, so report `lost`.
+  if (!connection.isOpen()) return { kind: 'lost', reason: formatDisconnectReason('starting') };
+  return { kind: 'lost', reason: formatCommandNotStarted(formatErrorMessage(error)) };
 }

@@ -1,8 +1,8 @@
-/** Opens one TCP connection, without Nagle's delay, or says why not in words. Resolves, never rejects. */
+/** Opens a TCP connection with Nagle's algorithm disabled, or returns a readable error message. Never rejects. */
 import { type Socket, connect } from 'node:net';
 import { type Result, err, ok } from '../../domain/common/result.ts';
-import { CONNECT_FAULTS } from '../../messages/ssh/connect.ts';
-import { messageOf, propertyOf } from './remote-text.ts';
+import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
+import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
 
 export async function openSocket(host: string, port: number, signal: AbortSignal): Promise<Result<Socket, string>> {
   if (signal.aborted) return err('stopped');
@@ -18,31 +18,31 @@ export async function openSocket(host: string, port: number, signal: AbortSignal
     };
     signal.addEventListener('abort', stop, { once: true });
     socket.once('connect', () => settle(ok(socket)));
-    // Stays attached for the socket's life: a reset while nobody else listens would end the process.
-    socket.on('error', (error) => settle(err(describeSocketError(error, { host, port }))));
+    // Keep this listener for the socket's lifetime. Without a listener, a connection reset would crash the process.
+    socket.on('error', (error) => settle(err(formatSocketError(error, { host, port }))));
   });
 }
 
-function describeSocketError(error: Error, to: { readonly host: string; readonly port: number }): string {
-  const code = propertyOf(error, 'code') ?? propertyOf(firstOf(error), 'code') ?? '';
+function formatSocketError(error: Error, to: { readonly host: string; readonly port: number }): string {
+  const code = getErrorProperty(error, 'code') ?? getErrorProperty(getFirstError(error), 'code') ?? '';
   switch (code) {
     case 'ECONNREFUSED':
-      return CONNECT_FAULTS.refused(to);
+      return SSH_CONNECT_ERRORS.refused(to);
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_NODATA':
-      return CONNECT_FAULTS.name(to, code);
+      return SSH_CONNECT_ERRORS.name(to, code);
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
-      return CONNECT_FAULTS.route(to, code);
+      return SSH_CONNECT_ERRORS.route(to, code);
     case 'ETIMEDOUT':
-      return CONNECT_FAULTS.silent(to);
+      return SSH_CONNECT_ERRORS.timedOut(to);
     default:
-      return CONNECT_FAULTS.failed(to, messageOf(error));
+      return SSH_CONNECT_ERRORS.failed(to, formatErrorMessage(error));
   }
 }
 
-/** A name with several addresses fails with an AggregateError; the first address tells enough. */
-function firstOf(error: Error): unknown {
+/** Returns the first error of an AggregateError, which Node throws for a host name with several addresses. */
+function getFirstError(error: Error): unknown {
   return error instanceof AggregateError ? error.errors[0] : undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * Keeps what was made out of a small file for as long as the file is the same (device, inode, size, times, mode, owner). Key
- * and known_hosts files are read on every connect; parsing them once is what makes 128 connects cheap. Errors are never kept.
+ * Caches the parsed contents of a small file until its device, inode, size, timestamps, mode or owner changes. Key and
+ * known_hosts files are needed for every connection, so parsing them once keeps connecting to 128 members cheap. Errors
+ * are not cached.
  */
 import type { BigIntStats } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -16,10 +17,15 @@ interface Cached<T> {
   readonly value: T;
 }
 
-/** Larger than any sane key or known_hosts file; a device or a log given by mistake must not fill the memory. */
-const LARGEST_BYTES = 16n * 1024n * 1024n;
+/**
+ * Larger than any realistic key or known_hosts file. Prevents a wrong path, such as a log file, from exhausting memory.
+ */
+const MAX_FILE_BYTES = 16n * 1024n * 1024n;
 
-/** A reader that parses each file once. Rejects with the file system's error, or when the path isn't a plain file. */
+/**
+ * Creates a reader that parses each version of a file once. The reader rejects on a file system error, or if the path
+ * is not a regular file or is too large.
+ */
 export function createCachedReader<T>(parse: (content: FileContent) => T): (path: string) => Promise<T> {
   const cache = new Map<string, Cached<T>>();
   return async (path) => {
@@ -27,8 +33,8 @@ export function createCachedReader<T>(parse: (content: FileContent) => T): (path
     try {
       const stats = await file.stat({ bigint: true });
       if (!stats.isFile()) throw new Error('not a regular file');
-      if (stats.size > LARGEST_BYTES) throw new Error('larger than 16 MiB');
-      const stamp = stampOf(stats);
+      if (stats.size > MAX_FILE_BYTES) throw new Error('larger than 16 MiB');
+      const stamp = computeStamp(stats);
       const cached = cache.get(path);
       if (cached !== undefined && cached.stamp === stamp) return cached.value;
       const value = parse({ bytes: await file.readFile(), mode: Number(stats.mode), uid: Number(stats.uid) });
@@ -40,7 +46,7 @@ export function createCachedReader<T>(parse: (content: FileContent) => T): (path
   };
 }
 
-function stampOf(stats: BigIntStats): string {
+function computeStamp(stats: BigIntStats): string {
   const { dev, ino, size, mtimeNs, ctimeNs, mode, uid } = stats;
   return [dev, ino, size, mtimeNs, ctimeNs, mode, uid].join(':');
 }

@@ -1,41 +1,45 @@
 /**
- * Bounds a piece of work in time and by a life above it. Owns the one way in which work is told to stop here: a signal with a
- * reason. Holds no timer of its own; time comes from the `Timers` port.
+ * Timeouts and cancellation for the SSH adapter. Work is always canceled through an abort signal with a `StopReason`.
+ * Timers come from the `Timers` port.
  */
 import { setMaxListeners } from 'node:events';
 import type { Timers } from '../../ports/system.ts';
 
-/** Why work was told to stop: its own time was up, or the transport is closing. */
+/** Why work was canceled: its timeout expired, or the transport is closing. */
 export type StopReason = 'expired' | 'closed';
 
-export function stopReasonOf(signal: AbortSignal): StopReason | null {
+export function getStopReason(signal: AbortSignal): StopReason | null {
   if (!signal.aborted) return null;
   return signal.reason === 'closed' ? 'closed' : 'expired';
 }
 
-/** Runs `body` with a signal that fires after `ms`, or with `outer`, whichever is first. The timer ends with the body. */
-export async function withBound<T>(
+/**
+ * Runs `body` with a signal that is aborted after `ms` or when `parentSignal` is aborted, whichever comes first. The
+ * timer is cleared when `body` settles.
+ */
+export async function withTimeout<T>(
   timers: Timers,
   ms: number,
-  outer: AbortSignal,
+  parentSignal: AbortSignal,
   body: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  // One listener for each piece of work under way, removed with it: with 128 members that is no leak.
-  setMaxListeners(0, outer);
-  const inner = new AbortController();
-  const done = new AbortController();
-  const stop = (): void => inner.abort(outer.reason);
-  if (outer.aborted) stop();
-  else outer.addEventListener('abort', stop, { once: true });
-  void abortAfter(timers, ms, inner, done.signal);
+  // Each task in progress adds one listener and removes it afterward. Many members exceed the default listener limit
+  // without any leak.
+  setMaxListeners(0, parentSignal);
+  const controller = new AbortController();
+  const finished = new AbortController();
+  const stop = (): void => controller.abort(parentSignal.reason);
+  if (parentSignal.aborted) stop();
+  else parentSignal.addEventListener('abort', stop, { once: true });
+  void abortAfter(timers, ms, controller, finished.signal);
   try {
-    return await body(inner.signal);
+    return await body(controller.signal);
   } finally {
-    done.abort();
-    outer.removeEventListener('abort', stop);
+    finished.abort();
+    parentSignal.removeEventListener('abort', stop);
   }
 }
 
-async function abortAfter(timers: Timers, ms: number, work: AbortController, done: AbortSignal): Promise<void> {
-  if ((await timers.sleep(ms, done)) === 'elapsed') work.abort('expired' satisfies StopReason);
+async function abortAfter(timers: Timers, ms: number, target: AbortController, finished: AbortSignal): Promise<void> {
+  if ((await timers.sleep(ms, finished)) === 'elapsed') target.abort('expired' satisfies StopReason);
 }

@@ -1,4 +1,4 @@
-/** The machine's clocks behind the port: wall clock in UTC ms, and one that never goes back. */
+/** System implementation of the `Clock` port: wall-clock time in Unix milliseconds, and a monotonic clock. */
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../../ports/system.ts';
 

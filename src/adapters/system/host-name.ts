@@ -1,6 +1,6 @@
-/** The name of the host that this process runs on, for whoever meets its marker on a member. */
+/** The local host name, which identifies this Lockstep instance in the lock files on members. */
 import { hostname } from 'node:os';
 
-export function hostName(): string {
+export function getHostName(): string {
   return hostname();
 }

@@ -1,4 +1,4 @@
-/** Identifiers from the system's random source: short ones that people type, long ones that nobody may guess. */
+/** Generates random identifiers: short ones for users to type, and long ones that must be unguessable. */
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Ids } from '../../ports/system.ts';
 
@@ -6,16 +6,19 @@ const ALPHABET = '0123456789abcdefghijklmnopqrstuvwxyz';
 
 export function createIds(): Ids {
   return {
-    runId: () => `r${typeable(6)}`,
-    incidentId: () => `i${typeable(6)}`,
-    /** 192 bits, 32 characters: fits into a button of every platform. */
+    runId: () => `r${generateShortId(6)}`,
+    incidentId: () => `i${generateShortId(6)}`,
+    /** 192 bits in 32 characters, short enough for a button ID on every chat platform. */
     token: () => randomBytes(24).toString('base64url'),
     messageId: () => `m${randomBytes(12).toString('hex')}`,
   };
 }
 
-/** Two digits at least: with a letter mistyped it still is no word, so that a sentence is never taken for an id, nor an id for one. */
-function typeable(length: number): string {
+/**
+ * Generates a short ID with at least two digits, so that an ID and an ordinary word are never mistaken for each other,
+ * even with one character mistyped.
+ */
+function generateShortId(length: number): string {
   const id = Array.from({ length }, () => ALPHABET.charAt(randomInt(ALPHABET.length))).join('');
-  return /\d.*\d/.test(id) ? id : typeable(length);
+  return /\d.*\d/.test(id) ? id : generateShortId(length);
 }

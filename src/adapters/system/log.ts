@@ -1,79 +1,83 @@
 /**
- * The log behind the port: one JSON line per message on standard error, since standard output belongs to the console's answers.
- * Owns levels, the limit of 2 kB per value, and that a broken pipe never ends the process; secrets are scrubbed from whole lines.
+ * Implementation of the `Log` port. Writes one JSON line per message to standard error, because standard output is
+ * reserved for console replies. Values are limited to 2 kB, registered secrets are redacted from each finished line,
+ * and a broken pipe never crashes the process.
  */
 import { inspect } from 'node:util';
 import pino from 'pino';
 import type { Log, LogFields } from '../../ports/system.ts';
-import { createSecrets } from './secrets.ts';
+import { createSecretRedactor } from './secrets.ts';
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export interface LogOptions {
   readonly level: LogLevel;
-  /** Takes each finished line with its newline; standard error when left out. */
+  /** Receives each finished line, including its newline. Defaults to writing to standard error. */
   readonly write?: (line: string) => void;
 }
 
-export interface ScrubbedLog extends Log {
-  /** From now on this value appears in no line, of children either. */
+export interface RedactingLog extends Log {
+  /** Redacts this value from all later lines, including those of child loggers. */
   registerSecret(value: string): void;
 }
 
-const LONGEST_VALUE = 2048;
+const MAX_VALUE_LENGTH = 2048;
 
-export function createLog(options: LogOptions): ScrubbedLog {
-  const secrets = createSecrets();
-  const write = options.write ?? writeToStandardError();
+export function createLog(options: LogOptions): RedactingLog {
+  const redactor = createSecretRedactor();
+  const write = options.write ?? createStderrWriter();
   const logger = pino(
-    { level: options.level, base: null, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: labelOf } },
-    { write: (line: string) => write(secrets.scrub(line)) },
+    { level: options.level, base: null, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: formatLevel } },
+    { write: (line: string) => write(redactor.redact(line)) },
   );
-  return { ...logOver(logger), registerSecret: (value) => secrets.register(value) };
+  return { ...wrapLogger(logger), registerSecret: (value) => redactor.register(value) };
 }
 
-function writeToStandardError(): (line: string) => void {
+function createStderrWriter(): (line: string) => void {
   const sink = pino.destination({ dest: 2, sync: true });
   sink.on('error', () => {
-    // Nobody reads the log any more (EPIPE). Runs go on: their record is the store.
+    // The log reader is gone (EPIPE). Runs continue, because they are recorded in Lockstep's database.
   });
   return (line) => {
     sink.write(line);
   };
 }
 
-function labelOf(label: string): { readonly level: string } {
+function formatLevel(label: string): { readonly level: string } {
   return { level: label };
 }
 
-function logOver(logger: pino.Logger): Log {
+function wrapLogger(logger: pino.Logger): Log {
   return {
-    debug: (message, fields) => logger.debug(clampFields(fields), message),
-    info: (message, fields) => logger.info(clampFields(fields), message),
-    warn: (message, fields) => logger.warn(clampFields(fields), message),
-    error: (message, fields, cause) => logger.error({ ...clampFields(fields), ...describeCause(cause) }, message),
-    child: (fields) => logOver(logger.child(clampFields(fields))),
+    debug: (message, fields) => logger.debug(truncateFields(fields), message),
+    info: (message, fields) => logger.info(truncateFields(fields), message),
+    warn: (message, fields) => logger.warn(truncateFields(fields), message),
+    error: (message, fields, cause) => logger.error({ ...truncateFields(fields), ...toErrorFields(cause) }, message),
+    child: (fields) => wrapLogger(logger.child(truncateFields(fields))),
   };
 }
 
-function clampFields(fields: LogFields = {}): LogFields {
+function truncateFields(fields: LogFields = {}): LogFields {
   return Object.fromEntries(
-    Object.entries(fields).map(([key, value]) => [key, typeof value === 'string' ? clamp(value) : value]),
+    Object.entries(fields).map(([key, value]) => [key, typeof value === 'string' ? truncateValue(value) : value]),
   );
 }
 
-/** The whole chain of causes, each clamped. A stack is kept for the first: the others stand in its text. */
-function describeCause(cause: unknown): LogFields {
+/**
+ * Converts an error to log fields: the messages of up to five errors in its cause chain, and the stack of the outermost
+ * error.
+ */
+function toErrorFields(cause: unknown): LogFields {
   if (cause === undefined) return {};
-  if (!(cause instanceof Error)) return { error: clamp(typeof cause === 'string' ? cause : inspect(cause)) };
+  if (!(cause instanceof Error)) return { error: truncateValue(typeof cause === 'string' ? cause : inspect(cause)) };
   const messages: string[] = [];
-  for (let one: unknown = cause; one instanceof Error && messages.length < 5; one = one.cause) {
-    messages.push(`${one.name}: ${one.message}`);
+  for (let current: unknown = cause; current instanceof Error && messages.length < 5; current = current.cause) {
+    messages.push(`${current.name}: ${current.message}`);
   }
-  return { error: clamp(messages.join(' <- ')), stack: clamp(cause.stack ?? '') };
+  return { error: truncateValue(messages.join(' <- ')), stack: truncateValue(cause.stack ?? '') };
 }
 
-function clamp(text: string): string {
-  return text.length <= LONGEST_VALUE ? text : `${text.slice(0, LONGEST_VALUE)}… (${text.length} characters)`;
+function truncateValue(text: string): string {
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH)}… (${text.length} characters)`;
 }

@@ -1,8 +1,11 @@
-/** Who runs this process, for the record beside an asserted console identity. */
+/**
+ * Identifies this process. The OS user is recorded next to a self-declared console identity, and the host name is
+ * written to the lock files on members.
+ */
 import { userInfo } from 'node:os';
 
-/** A user id without an entry in the user database (a container) is named by its number. */
-export function osUser(): string {
+/** Returns the name of the OS user, or the numeric ID if the user has no passwd entry, as is common in containers. */
+export function getOsUser(): string {
   try {
     return userInfo().username;
   } catch {

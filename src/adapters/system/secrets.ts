@@ -1,25 +1,25 @@
-/**
- * Secrets that must never leave in a log line. Owns the register and the scrubbing of a finished line; a value is found as it is
- * and as JSON writes it.
- */
-export interface Secrets {
-  /** Values of fewer than four characters are ignored: they would blank out ordinary text and hide nothing. */
+/** Redacts registered secrets from log lines, in their raw, JSON-escaped and URL-encoded forms. */
+export interface SecretRedactor {
+  /**
+   * Registers a secret in its raw, JSON-escaped and URL-encoded forms. Values shorter than four characters are ignored,
+   * because redacting them would garble ordinary text without protecting anything.
+   */
   register(value: string): void;
-  scrub(line: string): string;
+  redact(line: string): string;
 }
 
-const SHORTEST = 4;
+const MIN_SECRET_LENGTH = 4;
 const MASK = '[secret]';
 
-export function createSecrets(): Secrets {
-  let known: readonly string[] = [];
+export function createSecretRedactor(): SecretRedactor {
+  let registered: readonly string[] = [];
   return {
     register(value) {
-      if (value.length < SHORTEST) return;
+      if (value.length < MIN_SECRET_LENGTH) return;
       const forms = [value, JSON.stringify(value).slice(1, -1), encodeURIComponent(Buffer.from(value).toString())];
-      // Longest first: a secret that contains another one leaves no rest.
-      known = [...new Set([...known, ...forms])].toSorted((a, b) => b.length - a.length);
+      // Replace the longest secrets first, so that a secret that contains another one is fully redacted.
+      registered = [...new Set([...registered, ...forms])].toSorted((a, b) => b.length - a.length);
     },
-    scrub: (line) => known.reduce((text, secret) => text.replaceAll(secret, MASK), line),
+    redact: (line) => registered.reduce((text, secret) => text.replaceAll(secret, MASK), line),
   };
 }

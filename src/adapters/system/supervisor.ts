@@ -1,63 +1,82 @@
 /**
- * Speaks to systemd through its own `systemd-notify`: Node.js has no datagram sockets in the file system, and that program is wherever
- * systemd is. Owns the order of what is said and how often a sign of life is one too many.
+ * Sends status and watchdog notifications to systemd, in order and throttled. Runs `systemd-notify`, which ships with
+ * systemd, because Node.js does not support Unix datagram sockets.
  */
 import { execFile } from 'node:child_process';
 import type { Clock, Log } from '../../ports/system.ts';
 
-export interface SupervisorOptions {
+export interface SystemdNotifierOptions {
   readonly environment: Readonly<Record<string, string>>;
   readonly watchdogMs: number | null;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly log: Pick<Log, 'warn'>;
 }
 
-/** Each resolves when it was said, and never rejects. */
-export interface SupervisorLine {
-  /** Assignments of sd_notify(3), such as `READY=1`. */
-  tell(...assignments: readonly string[]): Promise<void>;
-  /** A sign of life, with a line for `systemctl status`. Cheap to call more often than there is something to say. */
-  alive(status: string): Promise<void>;
+/** Sends notifications to systemd. Each method resolves once its notification has been sent, and never rejects. */
+export interface SystemdNotifier {
+  /** Sends sd_notify(3) assignments, such as `READY=1`. */
+  send(...assignments: readonly string[]): Promise<void>;
+  /**
+   * Sends a watchdog heartbeat and a status line for `systemctl status`. Does nothing unless a heartbeat is due or the
+   * status has changed.
+   */
+  heartbeat(status: string): Promise<void>;
 }
 
-/** A program that does not end holds up what comes after it no longer. */
-const LIMIT_MS = 10_000;
-/** sd_watchdog_enabled(3) advises half of the time; what is said late once must not end the process. */
-const SIGNS_EACH = 4;
+/** Timeout for `systemd-notify`, so that a hung process does not block later notifications. */
+const NOTIFY_TIMEOUT_MS = 10_000;
+/**
+ * Heartbeats per watchdog interval. sd_watchdog_enabled(3) recommends two; with four, one late heartbeat does not get
+ * the process killed.
+ */
+const HEARTBEATS_PER_INTERVAL = 4;
 
-export function createSupervisorLine({ environment, watchdogMs, clock, log }: SupervisorOptions): SupervisorLine {
+export function createSystemdNotifier({
+  environment,
+  watchdogMs,
+  clock,
+  log,
+}: SystemdNotifierOptions): SystemdNotifier {
   let queue: Promise<void> = Promise.resolve();
   let hasFailed = false;
   let status = '';
-  let saidAt = Number.NEGATIVE_INFINITY;
+  let lastSentAt = Number.NEGATIVE_INFINITY;
 
-  const tellAfter = async (before: Promise<void>, assignments: readonly string[]): Promise<void> => {
-    await before;
-    const reason = await notify(environment, assignments);
+  const sendAfter = async (previous: Promise<void>, assignments: readonly string[]): Promise<void> => {
+    await previous;
+    const reason = await runSystemdNotify(environment, assignments);
     if (reason !== null && !hasFailed) log.warn('systemd could not be told how this service is', { reason });
     hasFailed = reason !== null;
   };
-  const tell = (...assignments: readonly string[]): Promise<void> => {
-    queue = tellAfter(queue, assignments);
+  const send = (...assignments: readonly string[]): Promise<void> => {
+    queue = sendAfter(queue, assignments);
     return queue;
   };
   return {
-    tell,
-    alive(now) {
-      const isDue = watchdogMs !== null && clock.monotonicMs() - saidAt >= watchdogMs / SIGNS_EACH;
-      if (!isDue && now === status) return queue;
-      status = now;
-      saidAt = clock.monotonicMs();
-      return tell(`STATUS=${now}`, ...(watchdogMs === null ? [] : ['WATCHDOG=1']));
+    send,
+    heartbeat(newStatus) {
+      const isDue = watchdogMs !== null && clock.monotonicMs() - lastSentAt >= watchdogMs / HEARTBEATS_PER_INTERVAL;
+      if (!isDue && newStatus === status) return queue;
+      status = newStatus;
+      lastSentAt = clock.monotonicMs();
+      return send(`STATUS=${newStatus}`, ...(watchdogMs === null ? [] : ['WATCHDOG=1']));
     },
   };
 }
 
-/** Null, or why it could not be said. */
-function notify(environment: SupervisorOptions['environment'], assignments: readonly string[]): Promise<string | null> {
+/** Runs `systemd-notify`. Returns null on success, or else the error message. */
+function runSystemdNotify(
+  environment: SystemdNotifierOptions['environment'],
+  assignments: readonly string[],
+): Promise<string | null> {
   return new Promise((resolve) => {
-    execFile('systemd-notify', [...assignments], { env: environment, timeout: LIMIT_MS }, (error, _, said) => {
-      resolve(error === null ? null : said.trim() || error.message);
-    });
+    execFile(
+      'systemd-notify',
+      [...assignments],
+      { env: environment, timeout: NOTIFY_TIMEOUT_MS },
+      (error, _, stderr) => {
+        resolve(error === null ? null : stderr.trim() || error.message);
+      },
+    );
   });
 }

@@ -1,18 +1,23 @@
-/** Sleeping behind the port: resolves, never rejects, and leaves neither a timer nor a listener behind. */
+/**
+ * System implementation of the `Timers` port. `sleep` never rejects, and always cleans up its timer and abort listener.
+ */
 import type { Timers } from '../../ports/system.ts';
 
-/** Node fires a longer timer at once (https://nodejs.org/api/timers.html#settimeoutcallback-delay-args). */
-const LONGEST_MS = 2 ** 31 - 1;
+/**
+ * Longest delay that `setTimeout` supports. Node fires a longer timer immediately
+ * (https://nodejs.org/api/timers.html#settimeoutcallback-delay-args).
+ */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export function createTimers(): Timers {
   return {
     async sleep(ms, signal) {
-      let left = Number.isNaN(ms) ? 0 : ms;
-      while (left > LONGEST_MS) {
-        if ((await sleepOnce(LONGEST_MS, signal)) === 'aborted') return 'aborted';
-        left -= LONGEST_MS;
+      let remainingMs = Number.isNaN(ms) ? 0 : ms;
+      while (remainingMs > MAX_TIMER_MS) {
+        if ((await sleepOnce(MAX_TIMER_MS, signal)) === 'aborted') return 'aborted';
+        remainingMs -= MAX_TIMER_MS;
       }
-      return sleepOnce(left, signal);
+      return sleepOnce(remainingMs, signal);
     },
   };
 }

@@ -1,20 +1,23 @@
-/** The answers that every handler gives: a refusal and a problem, with their data. */
+/** Renders and sends the two error replies that all command handlers share: refusals and problems. */
 import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
 import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
-import type { Rendered } from '../../ports/chat.ts';
-import type { Call } from './command-context.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { CommandContext } from './command-context.ts';
 
-export function renderRefusal(title: string, refusal: Refusal): Rendered {
+export function renderRefusal(title: string, refusal: Refusal): RenderedMessage {
   return { message: refusalMessage(title, refusal), data: refusalData(refusal) };
 }
 
-export function renderProblem(problem: Problem): Rendered {
+export function renderProblem(problem: Problem): RenderedMessage {
   return { message: problemMessage(problem), data: problemData(problem) };
 }
 
-/** Refusals that are about the person or the line; the others are about the cluster or the run and concern everybody. */
-const PRIVATE: ReadonlySet<RefusalCode> = new Set([
+/**
+ * Refusals about the user or their input, which only that user sees. All other refusals concern the cluster or the run
+ * and are posted publicly.
+ */
+const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'not-allowed',
   'own-approval',
   'console-approval-disallowed',
@@ -25,13 +28,13 @@ const PRIVATE: ReadonlySet<RefusalCode> = new Set([
   'confirm-stop',
 ]);
 
-export async function refuse(call: Call, title: string, refusal: Refusal): Promise<void> {
-  const isPrivate = refusal.reasons.every(({ code }) => PRIVATE.has(code));
-  await (isPrivate ? call.tell(renderRefusal(title, refusal)) : call.post(renderRefusal(title, refusal)));
+export async function refuse(ctx: CommandContext, title: string, refusal: Refusal): Promise<void> {
+  const isPrivate = refusal.reasons.every(({ code }) => PRIVATE_REFUSALS.has(code));
+  await (isPrivate ? ctx.replyPrivately(renderRefusal(title, refusal)) : ctx.post(renderRefusal(title, refusal)));
 }
 
-/** What went wrong in Lockstep itself concerns everybody; a slip in a line only who typed it. */
-export async function answerProblem(call: Call, problem: Problem): Promise<void> {
-  const isOurs = problem.code === 'internal' || problem.code.startsWith('data-');
-  await (isOurs ? call.post(renderProblem(problem)) : call.tell(renderProblem(problem)));
+/** Posts internal and database errors publicly, and sends input errors only to the user who made them. */
+export async function replyWithProblem(ctx: CommandContext, problem: Problem): Promise<void> {
+  const isInternal = problem.code === 'internal' || problem.code.startsWith('data-');
+  await (isInternal ? ctx.post(renderProblem(problem)) : ctx.replyPrivately(renderProblem(problem)));
 }

@@ -1,37 +1,42 @@
 /**
- * One private line to whoever asked for something, or decided it: where its card is, with the link; or why the channel doesn't have it
- * yet, in words that somebody can act on. Silent where the person looks at the card anyway.
+ * Sends the user who made a request or decision a private link to its card, or the reason why the card has not been
+ * posted yet. After a request, nothing is sent if the user can already see the card.
  */
 import { message, text, type Part } from '../../chat/build.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Card, CardSubject } from '../../ports/store.ts';
-import { waitsForApprovalWords, whereWords } from '../../messages/answers/where.ts';
-import type { Call } from './command-context.ts';
+import { formatAwaitingApproval, formatCardLocation } from '../../messages/answers/where.ts';
+import type { CommandContext } from './command-context.ts';
 
-/** How long a card may take to be there before it is spoken of without a link, in ms. */
-const PATIENCE_MS = 5_000;
-const STEP_MS = 250;
+/** How long to wait for the card to be posted before replying without a link. */
+const CARD_TIMEOUT_MS = 5_000;
+const POLL_INTERVAL_MS = 250;
 
-/** Null where the card stands in front of the person, and at the console, which shows all of them. */
-export async function findPlaceWords(call: Call, subject: CardSubject): Promise<readonly Part[] | null> {
-  const card = await findShown(call, subject);
-  return card === null || (await isInView(call, card)) ? null : placeWords(call, card);
+/**
+ * Returns text that points the user to the card. Returns null if the card is already in view, and always at the
+ * console, which prints every card.
+ */
+export async function findCardLink(ctx: CommandContext, subject: CardSubject): Promise<readonly Part[] | null> {
+  const card = await waitForCard(ctx, subject);
+  return card === null || (await isInView(ctx, card)) ? null : fetchCardLink(ctx, card);
 }
 
-/** After a recovery was asked for. */
-export async function tellWhere(call: Call, run: RunId): Promise<void> {
-  const place = await findPlaceWords(call, { kind: 'run', run });
-  if (place !== null) await tell(call, waitsForApprovalWords(run), place);
+/** Tells the requester where to find the approval card of a new plan. */
+export async function replyWithCardLink(ctx: CommandContext, run: RunId): Promise<void> {
+  const link = await findCardLink(ctx, { kind: 'run', run });
+  if (link !== null) await replyWithLink(ctx, formatAwaitingApproval(run), link);
 }
 
-/** After a typed decision, which leaves no trace where it was typed. */
-export async function confirmDecision(call: Call, run: RunId, words: string): Promise<void> {
-  const card = await findShown(call, { kind: 'run', run });
-  if (card !== null) await tell(call, words, await placeWords(call, card));
+/** Privately confirms a typed approval or rejection, which would otherwise get no visible reply where it was typed. */
+export async function confirmDecision(ctx: CommandContext, run: RunId, summary: string): Promise<void> {
+  const card = await waitForCard(ctx, { kind: 'run', run });
+  if (card !== null) await replyWithLink(ctx, summary, await fetchCardLink(ctx, card));
 }
 
-/** A run that was asked for elsewhere has no card at the console: from the moment that somebody there decides over it, it has one. */
-export async function showAtConsole({ deps, address }: Call, run: RunId): Promise<void> {
+/**
+ * Adds a console card for a run that was requested elsewhere, so that a console user who acts on the run can follow it.
+ */
+export async function ensureConsoleCard({ deps, address }: CommandContext, run: RunId): Promise<void> {
   if (address.platform !== 'console') return;
   const subject = { kind: 'run', run } as const;
   const cards = await deps.store.listCards(subject);
@@ -39,33 +44,40 @@ export async function showAtConsole({ deps, address }: Call, run: RunId): Promis
   await deps.store.addCard({ id: deps.ids.messageId(), subject, address: { ...address, user: null }, parent: null });
 }
 
-function tell(call: Call, words: string, place: readonly Part[]): Promise<void> {
-  return call.tell({ message: message(words, 'neutral', [text(words, ' ', ...place)]), data: null });
+function replyWithLink(ctx: CommandContext, summary: string, link: readonly Part[]): Promise<void> {
+  return ctx.replyPrivately({ message: message(summary, 'neutral', [text(summary, ' ', ...link)]), data: null });
 }
 
-async function placeWords({ deps }: Call, card: Card): Promise<readonly Part[]> {
+async function fetchCardLink({ deps }: CommandContext, card: Card): Promise<readonly Part[]> {
   const { address, externalId, lastFailure } = card;
   if (externalId === null) {
-    return [whereWords(lastFailure === null ? { at: 'on-its-way' } : { at: 'stuck', failure: lastFailure })];
+    return [formatCardLocation(lastFailure === null ? { at: 'on-its-way' } : { at: 'stuck', failure: lastFailure })];
   }
   const url = (await deps.chats.get(address.platform)?.linkTo?.(address, externalId)) ?? null;
-  return [url === null ? whereWords({ at: 'channel' }) : { kind: 'link', text: whereWords({ at: 'link' }), url }];
+  return [
+    url === null
+      ? formatCardLocation({ at: 'channel' })
+      : { kind: 'link', text: formatCardLocation({ at: 'link' }), url },
+  ];
 }
 
-/** The card on the person's own platform, once it is there, or could not be posted. Null at the console, which shows all of it. */
-async function findShown({ deps, address, detached }: Call, subject: CardSubject): Promise<Card | null> {
+/**
+ * Waits until the public card on the user's platform is posted, fails to post or times out, and returns it. Returns
+ * null if there is no such card, and always at the console.
+ */
+async function waitForCard({ deps, address, detached }: CommandContext, subject: CardSubject): Promise<Card | null> {
   if (address.platform === 'console') return null;
-  for (let waited = 0; ; waited += STEP_MS) {
+  for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
     const cards = await deps.store.listCards(subject);
     const card = cards.find((one) => one.address.platform === address.platform && one.address.user === null) ?? null;
     const isSettled = card === null || card.externalId !== null || card.lastFailure !== null;
-    if (isSettled || waited >= PATIENCE_MS) return card;
-    if ((await deps.timers.sleep(STEP_MS, detached)) === 'aborted') return card;
+    if (isSettled || waited >= CARD_TIMEOUT_MS) return card;
+    if ((await deps.timers.sleep(POLL_INTERVAL_MS, detached)) === 'aborted') return card;
   }
 }
 
-/** In the same channel, and there at its root or in the thread where one asked. */
-async function isInView({ deps, address }: Call, card: Card): Promise<boolean> {
+/** Whether the card is in the user's channel and, if the command came from a thread, in that thread. */
+async function isInView({ deps, address }: CommandContext, card: Card): Promise<boolean> {
   if (card.externalId === null || card.address.channel !== address.channel) return false;
   if (address.thread === null) return true;
   const root = card.parent === null ? null : await deps.store.findCard(card.parent);

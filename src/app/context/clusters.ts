@@ -1,11 +1,14 @@
-/** Finding the clusters that a command is about. */
+/** Looks up the clusters that a command refers to. */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { visibleClusters } from './authorise.ts';
-import type { Call } from './command-context.ts';
+import type { CommandContext } from './command-context.ts';
 import type { AppDeps } from './deps.ts';
 
-/** The parser let only configured names through; a miss is a bug, or a run of a cluster that is configured no more. */
+/**
+ * Throws if the cluster is not configured. The parser accepts only configured names, so this means a bug or a run whose
+ * cluster was removed from the configuration.
+ */
 export function requireCluster(deps: AppDeps, name: string): ClusterConfig {
   const cluster = findCluster(deps, name);
   if (cluster === undefined) throw new Error(`cluster ${JSON.stringify(name)} is not configured`);
@@ -16,8 +19,8 @@ export function findCluster(deps: Pick<AppDeps, 'clusters'>, name: string | Clus
   return deps.clusters.find((cluster) => cluster.name === name);
 }
 
-/** The named one, or without a name every one that the person may see. */
-export function chosenClusters(call: Call, name: string | null): readonly ClusterConfig[] {
-  if (name !== null) return [requireCluster(call.deps, name)];
-  return visibleClusters(call.person, call.deps.clusters);
+/** Returns the named cluster or, if `name` is null, all clusters that the user may view. */
+export function selectClusters(ctx: CommandContext, name: string | null): readonly ClusterConfig[] {
+  if (name !== null) return [requireCluster(ctx.deps, name)];
+  return visibleClusters(ctx.person, ctx.deps.clusters);
 }

@@ -1,65 +1,75 @@
 /**
- * One command on its way: who gave it, where the answers go, and what the handler may use. Owns posting and editing of messages
- * that are not cards of the store (those go through the outbox). A chat that doesn't take a message stops nothing.
+ * The context of one command: its user, its reply address and its dependencies. It posts and edits direct replies
+ * (stored cards go through the outbox instead), and lets a handler wait for a run until the user detaches. A failed
+ * delivery never fails the command.
  */
 import type { Person } from '../../domain/policy/person.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { Address, ChatPort, Delivery, Rendered } from '../../ports/chat.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { AppDeps } from './deps.ts';
 
-export interface Call {
+export interface CommandContext {
   readonly deps: AppDeps;
   readonly person: Person;
-  /** Where the command came from. */
+  /** The channel and thread that the command came from. */
   readonly address: Address;
-  /** Fires when the person no longer waits (Ctrl-C at the console): waiting ends, the work goes on. */
+  /** Fires when the user stops waiting (Ctrl-C at the console). The work continues. */
   readonly detached: AbortSignal;
-  /** Id of the posted message, or null when the chat did not take it. */
-  post(rendered: Rendered, thread?: string | null): Promise<string | null>;
-  /** An answer that only the person who asked may see: a refusal by role, a slip in a line, a confirmation. */
-  tell(rendered: Rendered): Promise<void>;
-  edit(id: string, rendered: Rendered): Promise<void>;
-  /** Notes that this command handled a run here: its end decides over the console's exit code. */
-  handles(run: RunId): void;
+  /** Posts a public reply. Returns the message ID, or null if delivery failed. */
+  post(rendered: RenderedMessage, thread?: string | null): Promise<string | null>;
+  /** Sends a reply that only the user can see, such as a permission error, an input error or a confirmation. */
+  replyPrivately(rendered: RenderedMessage): Promise<void>;
+  edit(id: string, rendered: RenderedMessage): Promise<void>;
+  /** Records that this command acted on the run, so that the run's outcome affects the console's exit code. */
+  trackRun(run: RunId): void;
 }
 
-export interface CallOptions {
+export interface CommandContextOptions {
   readonly deps: AppDeps;
   readonly person: Person;
   readonly address: Address;
   readonly detached: AbortSignal;
-  readonly handles: (run: RunId) => void;
-  /** Answers for everybody hang under this message where the command did not come from a thread. */
-  readonly under?: string | null;
+  readonly trackRun: (run: RunId) => void;
+  /** The message under which public replies are threaded if the command did not come from a thread. */
+  readonly parentMessage?: string | null;
 }
 
-/** In ms. */
-const PATIENCE_MS = 60_000;
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 8_000;
+/** Total time for which the delivery of a reply is retried. */
+const DELIVERY_TIMEOUT_MS = 60_000;
+const INITIAL_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 8_000;
 
-export function createCall({ deps, person, address, detached, handles, under = null }: CallOptions): Call {
+export function createCommandContext({
+  deps,
+  person,
+  address,
+  detached,
+  trackRun,
+  parentMessage = null,
+}: CommandContextOptions): CommandContext {
   const chat = requireChat(deps, address);
-  const here = { ...address, thread: address.thread ?? under };
-  async function post(rendered: Rendered, thread: string | null): Promise<string | null> {
+  const replyAddress = { ...address, thread: address.thread ?? parentMessage };
+  async function post(rendered: RenderedMessage, thread: string | null): Promise<string | null> {
     const nonce = deps.ids.messageId();
-    const delivery = await insist({ deps, detached }, () => chat.post({ ...address, thread }, rendered, nonce));
+    const delivery = await deliverWithRetry({ deps, detached }, () =>
+      chat.post({ ...address, thread }, rendered, nonce),
+    );
     return delivery.kind === 'delivered' ? delivery.externalId : null;
   }
   return {
     deps,
     person,
-    address: here,
+    address: replyAddress,
     detached,
-    handles,
-    post: (rendered, thread = here.thread) => post(rendered, thread),
-    async tell(rendered) {
+    trackRun,
+    post: (rendered, thread = replyAddress.thread) => post(rendered, thread),
+    async replyPrivately(rendered) {
       const nonce = deps.ids.messageId();
-      await insist({ deps, detached }, () => chat.post({ ...address, user: person.id }, rendered, nonce));
+      await deliverWithRetry({ deps, detached }, () => chat.post({ ...address, user: person.id }, rendered, nonce));
     },
     async edit(id, rendered) {
-      const delivery = await insist({ deps, detached }, () => chat.edit(address, id, rendered));
-      // Somebody deleted the message that was to become the answer.
+      const delivery = await deliverWithRetry({ deps, detached }, () => chat.edit(address, id, rendered));
+      // The message to edit was deleted, so post the reply as a new message.
       if (delivery.kind === 'gone' && rendered.interim !== true) await post(rendered, address.thread);
     },
   };
@@ -72,19 +82,19 @@ function requireChat(deps: AppDeps, address: Address): ChatPort {
 }
 
 /**
- * An answer is worth a minute of attempts, since a crowd in one channel makes a platform ask for patience; it isn't durable, since
- * the person can ask again.
+ * Retries a delivery with backoff for up to a minute, because platforms rate-limit busy channels. Replies are not
+ * persisted, since the user can repeat the command.
  */
-async function insist(
-  { deps, detached }: Pick<CallOptions, 'deps' | 'detached'>,
-  deliver: () => Promise<Delivery>,
-): Promise<Delivery> {
-  const end = deps.clock.monotonicMs() + PATIENCE_MS;
+async function deliverWithRetry(
+  { deps, detached }: Pick<CommandContextOptions, 'deps' | 'detached'>,
+  deliver: () => Promise<DeliveryResult>,
+): Promise<DeliveryResult> {
+  const deadline = deps.clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
   let delivery = await deliver();
   for (let attempt = 0; delivery.kind === 'retry'; attempt += 1) {
-    const pause = Math.max(delivery.afterMs, Math.min(FIRST_PAUSE_MS * 2 ** attempt, LONGEST_PAUSE_MS));
-    if (deps.clock.monotonicMs() + pause > end) break;
-    if ((await deps.timers.sleep(pause, detached)) === 'aborted') break;
+    const delayMs = Math.max(delivery.afterMs, Math.min(INITIAL_BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS));
+    if (deps.clock.monotonicMs() + delayMs > deadline) break;
+    if ((await deps.timers.sleep(delayMs, detached)) === 'aborted') break;
     delivery = await deliver();
   }
   if (delivery.kind !== 'delivered') deps.log.warn('an answer was not delivered', { reason: delivery.reason });

@@ -1,6 +1,6 @@
-/** Whether this process is a console with a Lockstep of its own. The service has consoles as well: they attach to it. */
+/** Whether this process is a standalone console, as opposed to the service, which also has attached consoles. */
 import type { Platform } from '../../domain/policy/person.ts';
 
-export function isConsoleAlone(chats: ReadonlyMap<Platform, unknown>): boolean {
+export function isStandaloneConsole(chats: ReadonlyMap<Platform, unknown>): boolean {
   return chats.size === 1 && chats.has('console');
 }

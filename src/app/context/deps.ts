@@ -1,91 +1,103 @@
 /**
- * What the use cases are given by the composition root: ports, pure functions and values. Types alone. The shapes of the engine's
- * and the prober's functions are stated as this layer needs them.
+ * Types of the dependencies that the composition root passes to the use cases. The interfaces to the engine and the
+ * prober declare only what this layer needs.
  */
 import type { CommandDoc } from '../../chat/views/help.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
 import type { DoctorData } from '../../domain/json-output.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
-import type { OfferAnswer } from '../../domain/observation/offer.ts';
-import type { ChannelHead, Session, Staging } from '../../domain/observation/staging.ts';
+import type { UpdateCheckResult } from '../../domain/observation/offer.ts';
+import type { ChannelHead, ClientSession, StagingStatus } from '../../domain/observation/staging.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { HolderTraces } from '../../domain/plan/take-over.ts';
+import type { LockOwnerArtifacts } from '../../domain/plan/take-over.ts';
 import type { ChatPort } from '../../ports/chat.ts';
 import type { Metrics } from '../../ports/metrics.ts';
-import type { Picture } from '../../ports/image.ts';
+import type { ImageRenderer } from '../../ports/image.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
 
 interface Prober {
-  /** Resolves, never rejects, for what a member or a network can do. */
+  /** Member and network failures are reported in the result, never as a rejection. */
   probe(
     cluster: ClusterConfig,
     options?: {
       readonly onMember?: (member: MemberObservation) => void;
-      /** Upper bound per member in ms, connecting included. */
+      /** Timeout per member in ms, including the time to connect. */
       readonly timeoutMs?: number;
     },
   ): Promise<ClusterObservation>;
 }
 
-export interface OfferReader {
-  /** Resolves, never rejects, for what a member, snapd or the store can do; soon after `stopping`, with `unknown`. */
-  read(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<OfferAnswer>;
-  /** What each channel has for that member; none where nobody said. */
+export interface UpdateReader {
+  /**
+   * Reads the update that is available to a member. Failures of the member, snapd or the snap store never cause a
+   * rejection. Resolves to `unknown` soon after `stopping` fires.
+   */
+  read(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<UpdateCheckResult>;
+  /** Lists the current release of each snap channel for this member. The list is empty if the query fails. */
   channels(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<readonly ChannelHead[]>;
 }
 
 interface StageRequest {
   readonly cluster: ClusterConfig;
   readonly revisions: ReadonlyMap<MemberName, string>;
-  readonly onProgress: (progress: ReadonlyMap<MemberName, Staging>) => void;
+  readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
 }
 
-/** Lays a revision of the snap ready on members. Resolves, never rejects, for what a member, snapd or the store can do. */
+/**
+ * Stages a snap revision on members. Failures of a member, snapd or the snap store are reported in the result, never as
+ * a rejection.
+ */
 interface Stager {
-  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, Staging>>;
-  /** Who has the client of LXD open, on members that answer. */
-  sessions(cluster: ClusterConfig): Promise<readonly Session[]>;
-  /** Members on which something may be left. */
+  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
+  /** Lists the open LXD client sessions on the reachable members. */
+  sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
+  /** Removes the staged files. Returns the members on which some may remain. */
   unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
 }
 
-/** The runs of this process. */
-export interface Runs {
-  /** Takes an approved run and works on it, without being waited for. */
+/** Controls the runs that this process executes. */
+export interface RunControl {
+  /** Starts executing an approved run in the background. */
   begin(run: RunId): void;
-  /** The run once it is not being worked on here; null when it doesn't exist. */
+  /** Resolves with the run once this process has stopped executing it, or with null if it does not exist. */
   settled(run: RunId): Promise<Run | null>;
-  /** Takes the markers of a run away that a person ended while nobody worked on it; is not waited for. */
+  /** Releases, in the background, the locks of a run that a user ended while it was not executing. */
   release(run: RunId): void;
-  /** A person's verdict on a paused run: send the step again, or take it as done. */
+  /** Applies an operator's decision to a paused run: retry the step or mark it as done. */
   resume(request: ResumeRequest): Promise<Run>;
 }
 
 interface ResumeRequest {
   readonly run: RunId;
   readonly verdict: 'retry' | 'done';
-  /** Null means every step that failed or is unknown. */
+  /** Null selects every step that failed or has an unknown result. */
   readonly step: string | null;
   readonly member: MemberName | null;
   readonly by: string;
-  /** Set for a person whose word counts only for what the verification asks for again: another one may be open by now. */
+  /**
+   * Set if the user may mark as done only those steps that the final verification checks again. The engine enforces
+   * this, because a different step may be unresolved by then.
+   */
   readonly onlyLight?: true;
 }
 
 export type DoctorCheck = DoctorData['checks'][number];
 
-/** What members tell of another installation that holds them. */
-interface Traces {
-  /** Resolves, never rejects; a member that does not answer tells nothing. */
-  traces(cluster: ClusterConfig): Promise<readonly HolderTraces[]>;
+/** Reads what another Lockstep installation that holds the lock has left on the members. */
+interface LockHolderReader {
+  /** Never rejects. An unreachable member contributes no information. */
+  readArtifacts(cluster: ClusterConfig): Promise<readonly LockOwnerArtifacts[]>;
 }
 
 export interface AppDeps {
-  /** One list for as long as the process runs: a reload changes its content, so nothing made of it is kept. */
+  /**
+   * The same array for the lifetime of the process. A reload changes it in place, so do not cache values derived from
+   * it.
+   */
   readonly clusters: readonly ClusterConfig[];
   readonly releases: ReleaseTable;
   readonly store: Store;
@@ -94,26 +106,28 @@ export interface AppDeps {
   readonly ids: Ids;
   readonly log: Log;
   readonly prober: Prober;
-  /** Absent where nobody asks what the members' channels offer. */
-  readonly offers?: OfferReader;
-  /** Absent where nobody upgrades. */
+  /** Absent if this process does not check for available updates. */
+  readonly offers?: UpdateReader;
+  /** Absent if this process does not perform upgrades. */
   readonly stager?: Stager;
-  /** Absent where nobody takes over. */
-  readonly markers?: Traces;
-  readonly runs: Runs;
-  /** Cards that are due go out now, not at the next round. */
+  /** Absent if this process does not support `--take-over`. */
+  readonly lockHolders?: LockHolderReader;
+  readonly runs: RunControl;
+  /** `kick` delivers pending cards immediately instead of at the next interval. */
   readonly outbox: { kick(): void };
   readonly chats: ReadonlyMap<Platform, ChatPort>;
-  /** Secret of this installation; the tokens of buttons are derived from it, so that they can be shown again after a restart. */
+  /**
+   * This installation's secret. Button tokens are derived from it, so that cards can be rendered again after a restart.
+   */
   readonly tokenKey: string;
   readonly codeVersion: string;
-  /** Absent where nobody counts. */
+  /** Absent if metrics are disabled. */
   readonly metrics?: Metrics;
-  /** Absent where no picture can be drawn. */
-  readonly picture?: Picture;
-  /** Configuration, data directory, disk, database: what can be checked without a member. */
+  /** Absent if no image renderer is available. */
+  readonly picture?: ImageRenderer;
+  /** Runs the checks that need no member: configuration, data directory, disk space and database. */
   localChecks(): Promise<readonly DoctorCheck[]>;
   readonly docs: readonly CommandDoc[];
-  /** Lines for the end of the help: clusters, rehearsal scenarios. */
+  /** Extra lines for the end of the help, such as the cluster names or the simulator scenario. */
   readonly helpNotes: readonly string[];
 }

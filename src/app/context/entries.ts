@@ -1,28 +1,28 @@
-/** Timeline entries of the use cases, with the fields that are the same in all of them filled in. */
+/** Builds timeline entries for the actions of users. */
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
-import { describePerson } from '../../domain/policy/person.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import type { NewTimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
-import { runWords } from '../../messages/runs/run.ts';
-import type { Call } from './command-context.ts';
+import { formatRunEvents } from '../../messages/runs/run.ts';
+import type { CommandContext } from './command-context.ts';
 
-/** By the person of this call, now. */
-export function entryBy(
-  call: Call,
+/** Returns an entry that is attributed to the command's user and timestamped now. */
+export function buildUserEntry(
+  ctx: CommandContext,
   kind: TimelineKind,
   about: { readonly cluster: ClusterName; readonly run: RunId | null },
-  says: RunSays,
+  event: RunEvent,
 ): NewTimelineEntry {
   return {
-    happenedAt: call.deps.clock.nowMs(),
+    happenedAt: ctx.deps.clock.nowMs(),
     kind,
     cluster: about.cluster,
     run: about.run,
     incident: null,
     member: null,
-    actor: describePerson(call.person),
-    text: runWords([says]),
+    actor: formatPerson(ctx.person),
+    text: formatRunEvents([event]),
     evidence: null,
-    says: [says],
+    says: [event],
   };
 }

@@ -1,34 +1,34 @@
 /**
- * Buttons that stand for a typed line: whoever presses one has said it, with their own rights. The line is in the token itself, under a
- * mark of this installation, so that nothing is stored and an old card still works.
+ * Buttons that run a command, with the permissions of the user who clicks. The token contains the command text and this
+ * installation's signature, so nothing is stored and old cards keep working.
  */
 import type { Action } from '../../chat/message.ts';
 import { deriveToken } from './action-token.ts';
 
-/** Discord takes 100 characters, of which the adapter needs some itself. */
-const LONGEST_TOKEN = 74;
-const MARK = 12;
+/** Discord allows 100 characters in a button ID, and the adapter needs the rest. */
+const MAX_TOKEN_LENGTH = 74;
+const SIGNATURE_LENGTH = 12;
 
-export interface LineButton {
+export interface CommandButton {
   readonly label: string;
   readonly line: string;
   readonly style?: Action['style'];
 }
 
-/** Without those whose line is too long for a button. */
-export function lineActions(key: string, buttons: readonly LineButton[]): readonly Action[] {
+/** Builds the actions for the buttons, omitting any whose command does not fit in a token. */
+export function buildCommandActions(key: string, buttons: readonly CommandButton[]): readonly Action[] {
   return buttons.flatMap(({ label, line, style = 'plain' }) => {
-    const token = `do:${markOf(key, line)}:${line}`;
-    return token.length > LONGEST_TOKEN ? [] : [{ label, style, token, confirm: null, command: line }];
+    const token = `do:${signCommand(key, line)}:${line}`;
+    return token.length > MAX_TOKEN_LENGTH ? [] : [{ label, style, token, confirm: null, command: line }];
   });
 }
 
-/** The line of such a button; null for any other token, and for one that somebody else made. */
-export function lineOfToken(key: string, token: string): string | null {
+/** Returns the command in a token, or null if the token is of another type or its signature is invalid. */
+export function parseCommandToken(key: string, token: string): string | null {
   const [, mark, line] = /^do:([\w-]+):(.+)$/s.exec(token) ?? [];
-  return line !== undefined && mark === markOf(key, line) ? line : null;
+  return line !== undefined && mark === signCommand(key, line) ? line : null;
 }
 
-function markOf(key: string, line: string): string {
-  return deriveToken(key, ['line', line]).slice(0, MARK);
+function signCommand(key: string, line: string): string {
+  return deriveToken(key, ['line', line]).slice(0, SIGNATURE_LENGTH);
 }

@@ -1,24 +1,27 @@
 /**
- * Where a card stands that everybody has to see: in the cluster's own channel of every platform, wherever it was asked for, since
- * nothing that changes a cluster happens out of sight of its channel. Owns that rule alone; one decision counts, whichever card it was
- * made on.
+ * Decides where public cards are posted. They go to the cluster's channel on every platform, wherever the request was
+ * made, so that every change to a cluster is visible in its channel. Also detects a standalone console, which has no
+ * such channels.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Address } from '../../ports/chat.ts';
-import type { Call } from './command-context.ts';
+import type { CommandContext } from './command-context.ts';
 import { CHATS } from '../../domain/policy/person.ts';
 
-/** That of the platform on which it was asked for comes first. A cluster without a channel there is shown where one asked. */
-export function placesOf(
-  { deps, address }: Pick<Call, 'deps' | 'address'>,
+/**
+ * Returns the addresses for a cluster's public card, starting with the requester's platform. If the cluster has no
+ * channel on that platform, the address of the request is used.
+ */
+export function listCardAddresses(
+  { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
   { channels }: ClusterConfig,
 ): readonly [Address, ...Address[]] {
   const channelOn = (platform: Address['platform']): string | null =>
     platform === 'console' ? null : channels[platform];
-  const home = (platform: Address['platform']): readonly Address[] => {
+  const clusterAddress = (platform: Address['platform']): readonly Address[] => {
     const channel = channelOn(platform);
     return channel === null || !deps.chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   };
-  const others = CHATS.filter((platform) => platform !== address.platform).flatMap(home);
-  return [home(address.platform)[0] ?? address, ...others];
+  const others = CHATS.filter((platform) => platform !== address.platform).flatMap(clusterAddress);
+  return [clusterAddress(address.platform)[0] ?? address, ...others];
 }

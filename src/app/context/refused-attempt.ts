@@ -1,29 +1,29 @@
-/** An attempt to decide about a run by somebody who may not: on record, and once in the thread of the run's card, where others see it. */
+/** Records a denied decision on a run in the timeline, and posts it once in the run's thread. */
 import { canonicalJson } from '../../domain/common/canonical.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunFacts } from '../../domain/message-params/run.ts';
-import type { Call } from './command-context.ts';
-import { entryBy } from './entries.ts';
+import type { RunEventFields } from '../../domain/message-params/run.ts';
+import type { CommandContext } from './command-context.ts';
+import { buildUserEntry } from './entries.ts';
 import { announceEntry } from './milestones.ts';
 
 export async function recordRefusal(
-  call: Call,
+  ctx: CommandContext,
   run: Run,
-  act: RunFacts['refused']['act'],
+  action: RunEventFields['refused']['act'],
   refused: readonly RefusalReason[],
 ): Promise<void> {
   const reasons = refused.map(({ code }) => code);
   const about = { cluster: run.cluster, run: run.id };
-  const entry = entryBy(call, 'approval-refused', about, { code: 'refused', run: run.id, act, reasons });
-  const before = await call.deps.store.listTimeline({ run: run.id });
-  const [added] = await call.deps.store.appendTimeline([entry], call.deps.clock.nowMs());
-  const isNew = !before.some(
+  const entry = buildUserEntry(ctx, 'approval-refused', about, { code: 'refused', run: run.id, act: action, reasons });
+  const earlierEntries = await ctx.deps.store.listTimeline({ run: run.id });
+  const [added] = await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
+  const isNew = !earlierEntries.some(
     ({ kind, actor, says }) =>
       kind === entry.kind && actor === entry.actor && canonicalJson(says ?? null) === canonicalJson(entry.says ?? null),
   );
-  if (added === undefined || !isNew || call.address.platform === 'console') return;
-  // Only who looks at that moment sees a private answer: the thread keeps it.
-  await announceEntry(call.deps, { kind: 'run', run: run.id }, added);
-  call.deps.outbox.kick();
+  if (added === undefined || !isNew || ctx.address.platform === 'console') return;
+  // A private reply is ephemeral, so also post the denial in the run's thread, where it stays visible.
+  await announceEntry(ctx.deps, { kind: 'run', run: run.id }, added);
+  ctx.deps.outbox.kick();
 }

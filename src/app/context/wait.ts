@@ -1,9 +1,9 @@
-/** Waiting for a run: until it ends or pauses here, or until the person no longer waits. */
+/** Waits until the run ends or pauses in this process, or the user stops waiting. */
 import type { RunId } from '../../domain/common/ids.ts';
-import type { Call } from './command-context.ts';
-import { orStopped } from '../../ports/abortable.ts';
+import type { CommandContext } from './command-context.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
 
-export async function waitForRun(call: Call, run: RunId): Promise<void> {
-  if (call.detached.aborted) return;
-  await orStopped(call.deps.runs.settled(run), call.detached);
+export async function waitForRun(ctx: CommandContext, run: RunId): Promise<void> {
+  if (ctx.detached.aborted) return;
+  await raceWithAbort(ctx.deps.runs.settled(run), ctx.detached);
 }

@@ -1,124 +1,135 @@
 /**
- * A pressed button → the use case that it stands for. The buttons of an approval are kept in the store, so that a used one is
- * known as such; the others are known by the run that offers them now.
+ * Dispatches a button click to its use case. Approval buttons are recorded in the store, so a second click can be
+ * detected. Other tokens are matched against the buttons that runs and incidents currently show.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { takesGlass } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { deadButtonWords, usedButtonWords } from '../../messages/answers/door.ts';
-import { hashToken, type ActionMeaning } from '../context/action-token.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import type { Call } from '../context/command-context.ts';
+import { formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/door.ts';
+import { hashToken, type ButtonAction } from '../context/action-token.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { abort, resume } from '../run/control.ts';
 import { approve, reject } from '../run/decide.ts';
 import { requireCluster } from '../context/clusters.ts';
 import { findIncidentButton, type IncidentButton } from '../incident/incident-actions.ts';
-import { visibleIncidents } from '../incident/incident-choice.ts';
+import { listVisibleIncidents } from '../incident/incident-choice.ts';
 import { changeIncident } from '../incident/incidents.ts';
-import { recover, recoverAgain, RECOMMENDED } from '../run/recover.ts';
+import { recover, recoverAgain, DEFAULT_RECOVER_REQUEST } from '../run/recover.ts';
 import { upgradeAgain } from '../upgrade/upgrade.ts';
-import { findMeaning } from '../run/run-actions.ts';
-import { allRuns, expireOld, findVisible, visibleRuns } from '../run/visible-runs.ts';
-import { lxd, bare } from '../../domain/common/rich-text.ts';
+import { findButtonAction } from '../run/run-actions.ts';
+import { listAllVisibleRuns, expireOverdueRuns, findVisibleRun, listRecentRuns } from '../run/visible-runs.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-interface Pressed {
+interface RunButtonMatch {
   readonly run: Run;
-  readonly meaning: ActionMeaning;
+  readonly action: ButtonAction;
   readonly used: boolean;
 }
 
-/** `words` is what the person wrote where the button asks for it. */
-export async function press(call: Call, token: string, words: string | null = null): Promise<void> {
-  await expireOld(call);
-  const pressed = await findPressed(call, token);
-  if (pressed === null) {
-    const onIncident = await findOnIncident(call, token);
-    if (onIncident !== null) return actOnIncident(call, onIncident, words);
-    return answerProblem(call, {
+/** `text` is the user's input if the button prompts for text. */
+export async function handleButtonClick(ctx: CommandContext, token: string, text: string | null = null): Promise<void> {
+  await expireOverdueRuns(ctx);
+  const match = await findRunButton(ctx, token);
+  if (match === null) {
+    const incidentMatch = await matchIncidentButton(ctx, token);
+    if (incidentMatch !== null) return dispatchIncidentButton(ctx, incidentMatch, text);
+    return replyWithProblem(ctx, {
       code: 'bad-argument',
-      text: deadButtonWords(),
-      next: bare('runs'),
+      text: formatInvalidButton(),
+      next: unprefixedCommand('runs'),
     });
   }
-  const { run, meaning } = pressed;
-  if (pressed.used) {
-    return refuse(call, 'Nothing done', {
+  const { run, action } = match;
+  if (match.used) {
+    return refuse(ctx, 'Nothing done', {
       cluster: run.cluster,
-      reasons: [{ code: 'already-decided', text: usedButtonWords(run) }],
-      next: lxd(`runs ${run.id}`),
+      reasons: [{ code: 'already-decided', text: formatButtonAlreadyUsed(run) }],
+      next: lxdCommand(`runs ${run.id}`),
     });
   }
-  await act(call, run, meaning, { tokenHash: hashToken(token), words });
+  await dispatchRunButton(ctx, run, action, { tokenHash: hashToken(token), text });
 }
 
-async function findPressed(call: Call, token: string): Promise<Pressed | null> {
-  const kept = await call.deps.store.findAction(hashToken(token));
-  const owner = kept === null ? null : await findVisible(call, kept.run);
-  if (kept !== null && owner !== null) return { run: owner, meaning: kept, used: kept.consumedAt !== null };
-  for (const read of [visibleRuns, allRuns]) {
-    for (const run of await read(call)) {
-      const meaning = findMeaning(call.deps.tokenKey, run, token);
-      if (meaning !== undefined) return { run, meaning, used: false };
+async function findRunButton(ctx: CommandContext, token: string): Promise<RunButtonMatch | null> {
+  const stored = await ctx.deps.store.findAction(hashToken(token));
+  const storedRun = stored === null ? null : await findVisibleRun(ctx, stored.run);
+  if (stored !== null && storedRun !== null)
+    return { run: storedRun, action: stored, used: stored.consumedAt !== null };
+  for (const loadRuns of [listRecentRuns, listAllVisibleRuns]) {
+    for (const run of await loadRuns(ctx)) {
+      const action = findButtonAction(ctx.deps.tokenKey, run, token);
+      if (action !== undefined) return { run, action, used: false };
     }
   }
   return null;
 }
 
-interface OnIncident {
+interface IncidentButtonMatch {
   readonly incident: Incident;
   readonly button: IncidentButton;
 }
 
-async function findOnIncident(call: Call, token: string): Promise<OnIncident | null> {
-  for (const incident of await visibleIncidents(call)) {
-    const button = findIncidentButton(call.deps.tokenKey, incident, token);
+async function matchIncidentButton(ctx: CommandContext, token: string): Promise<IncidentButtonMatch | null> {
+  for (const incident of await listVisibleIncidents(ctx)) {
+    const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
     if (button !== undefined) return { incident, button };
   }
   return null;
 }
 
-function actOnIncident(call: Call, { incident, button }: OnIncident, words: string | null): Promise<void> {
+function dispatchIncidentButton(
+  ctx: CommandContext,
+  { incident, button }: IncidentButtonMatch,
+  text: string | null,
+): Promise<void> {
   switch (button) {
     case 'acknowledge':
-      return changeIncident(call, incident, { kind: 'acknowledge' });
+      return changeIncident(ctx, incident, { kind: 'acknowledge' });
     case 'mitigate':
-      return changeIncident(call, incident, { kind: 'mitigate', why: words });
+      return changeIncident(ctx, incident, { kind: 'mitigate', why: text });
     case 'resolve':
-      return changeIncident(call, incident, { kind: 'resolve', summary: words });
+      return changeIncident(ctx, incident, { kind: 'resolve', summary: text });
     case 'recover':
-      return recover(call, requireCluster(call.deps, incident.cluster), RECOMMENDED);
+      return recover(ctx, requireCluster(ctx.deps, incident.cluster), DEFAULT_RECOVER_REQUEST);
     default:
       return assertNever(button);
   }
 }
 
-interface Click {
+interface ClickInput {
   readonly tokenHash: string;
-  readonly words: string | null;
+  readonly text: string | null;
 }
 
-function act(call: Call, run: Run, meaning: ActionMeaning, { tokenHash, words }: Click): Promise<void> {
-  switch (meaning.kind) {
+function dispatchRunButton(
+  ctx: CommandContext,
+  run: Run,
+  action: ButtonAction,
+  { tokenHash, text }: ClickInput,
+): Promise<void> {
+  switch (action.kind) {
     case 'approve':
-      // Words count only where the button asked for them: a plain approval never turns into break-glass.
-      return approve(call, run, {
+      // Use the text only if the plan requires break-glass, so that a normal approval can never become a break-glass
+      // approval.
+      return approve(ctx, run, {
         confirmStop: null,
-        breakGlass: takesGlass(run.plan) ? words : null,
+        breakGlass: requiresBreakGlass(run.plan) ? text : null,
         wait: true,
         tokenHash,
       });
     case 'reject':
-      return reject(call, run, words, tokenHash);
+      return reject(ctx, run, text, tokenHash);
     case 'abort':
-      return abort(call, run);
+      return abort(ctx, run);
     case 'resume-retry':
-      return resume(call, run, { verdict: 'retry', step: meaning.step, member: meaning.member, wait: true });
+      return resume(ctx, run, { verdict: 'retry', step: action.step, member: action.member, wait: true });
     case 'recover':
-      return run.strategy === 'upgrade' ? upgradeAgain(call, run) : recoverAgain(call, run);
+      return run.strategy === 'upgrade' ? upgradeAgain(ctx, run) : recoverAgain(ctx, run);
     case 'resume-done':
-      return resume(call, run, { verdict: 'done', step: meaning.step, member: meaning.member, wait: true });
+      return resume(ctx, run, { verdict: 'done', step: action.step, member: action.member, wait: true });
     default:
-      return assertNever(meaning.kind);
+      return assertNever(action.kind);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What the application offers to a chat platform, and what it expects of one: the contract between `app` and `adapters/slack`,
- * `adapters/discord`. Types alone. Registration, forms and autocompletion are made from `commands`; nothing is listed twice.
+ * The contract between the application and the Slack and Discord adapters. Command registration, forms and
+ * autocompletion are all generated from `commands`.
  */
 import type { Message } from '../../chat/message.ts';
 import type { Person } from '../../domain/policy/person.ts';
@@ -13,9 +13,9 @@ import type { Command } from '../parser/command-definition.ts';
 export type CommandShape = Omit<Command, 'run'>;
 
 export interface Choice {
-  /** What the person reads. */
+  /** The text shown to the user. */
   readonly label: string;
-  /** What is filled in. */
+  /** The value inserted when the user picks this choice. */
   readonly value: string;
 }
 
@@ -23,36 +23,47 @@ export interface SuggestRequest {
   readonly person: Person;
   readonly command: string;
   readonly param: string;
-  /** What was typed so far; free text. */
+  /** The unvalidated text that the user has typed so far. */
   readonly typed: string;
 }
 
-export interface Surface {
+export interface ChatApi {
   readonly commands: readonly CommandShape[];
-  /** Resolves when the command is done, which may take as long as a run; never rejects. A platform does not wait for it to answer. */
+  /**
+   * Never rejects. Resolves when the command has finished, which can take as long as a run, so adapters must
+   * acknowledge the event without waiting.
+   */
   readonly handle: HandleInbound;
-  /** Best first, at most 25, nothing that this person may not view. Reads the store alone: fast enough for every key pressed. */
+  /**
+   * Returns at most 25 autocomplete choices that the user may view, best match first. Contacts no member, so it is fast
+   * enough to call on every keystroke.
+   */
   suggest(request: SuggestRequest): Promise<readonly Choice[]>;
-  /** What stands on a person's own page: the clusters' last known state and the approvals that wait. */
+  /** Renders the user's home page, with the last known state of the clusters and the pending approvals. */
   home(person: Person): Promise<Message>;
 }
 
 export interface ChatAdapter extends ChatPort {
   /**
-   * Connects and listens. Resolves when the platform is there, or with the reason once the readiness limit has passed; it goes on
-   * trying by itself then. Never rejects, never ends the process.
+   * Connects and starts listening. Resolves once connected or, after the readiness timeout, with the reason for the
+   * delay while it keeps retrying in the background. Never rejects or exits the process.
    */
-  start(surface: Surface): Promise<Started>;
-  /** An error that nobody caught: true when it came out of this platform's library, which is connected anew then. */
+  start(api: ChatApi): Promise<ChatStartResult>;
+  /**
+   * Offers an uncaught error to the adapter. Returns true if it came from this platform's library, in which case the
+   * adapter reconnects.
+   */
   readonly crashed?: (error: unknown) => boolean;
-  /** Takes nothing new; what was acknowledged is handed over. Idempotent. */
+  /** Stops accepting events. Events that were already acknowledged are still dispatched. Idempotent. */
   stop(): Promise<void>;
-  /** Whether the platform is connected now. */
+  /** Whether the platform is currently connected. */
   readonly isUp: () => boolean;
-  /** Token, scopes, intents, permissions, channels: what can be asked of the platform. `next` says what to click. */
+  /**
+   * Checks the token, scopes, intents, permissions and channels. A failed check's `next` says which setting to change.
+   */
   check(): Promise<readonly DoctorCheck[]>;
 }
 
-export type Started =
+export type ChatStartResult =
   | { readonly kind: 'ready'; readonly as: string }
   | { readonly kind: 'not-yet'; readonly reason: string };

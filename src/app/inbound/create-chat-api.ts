@@ -1,6 +1,6 @@
 /**
- * What a chat platform is given of the application: the commands, the one way in, the choices for a half-typed parameter and a
- * person's own page. Reads the store and the configuration alone, so that it is fast enough for every key pressed.
+ * Implements the `ChatApi` for the chat adapters: commands, the inbound handler, autocompletion and the home page.
+ * Autocompletion reads only the store and the configuration, so it is fast enough to run on every keystroke.
  */
 import type { Message } from '../../chat/message.ts';
 import { homeMessage } from '../../chat/views/home.ts';
@@ -8,41 +8,41 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { lookAtLabel, planForLabel } from '../../messages/answers/door.ts';
-import { lineActions, type LineButton } from '../context/line-button.ts';
+import { formatClusterStatusLabel, formatPendingPlanLabel } from '../../messages/answers/door.ts';
+import { buildCommandActions, type CommandButton } from '../context/line-button.ts';
 import { visibleClusters } from '../context/authorise.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { findLastTitles } from '../status/findings-memory.ts';
 import type { HandleInbound } from './inbound.ts';
-import { visibleIncidents } from '../incident/incident-choice.ts';
-import { findMemberMemory } from '../status/member-states.ts';
+import { listVisibleIncidents } from '../incident/incident-choice.ts';
+import { loadMemberStates } from '../status/member-states.ts';
 import { findCommand, type Command, type ParamType } from '../parser/command-definition.ts';
-import type { Choice, SuggestRequest, Surface } from './chat-api.ts';
+import type { Choice, SuggestRequest, ChatApi } from './chat-api.ts';
 import { editDistance } from '../../domain/common/edit-distance.ts';
 
-/** Discord's limit on choices, and the port's. */
-const MOST_CHOICES = 25;
-const LONGEST_LABEL = 100;
-const MOST_RUNS = 100;
+/** Discord's limit on autocomplete choices, which `ChatApi` adopts. */
+const MAX_CHOICES = 25;
+const MAX_LABEL_LENGTH = 100;
+const MAX_RUNS = 100;
 
-type SurfaceDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'log' | 'tokenKey'>;
+type ChatApiDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'log' | 'tokenKey'>;
 
-export function createSurface(deps: SurfaceDeps, commands: readonly Command[], handle: HandleInbound): Surface {
+export function createChatApi(deps: ChatApiDeps, commands: readonly Command[], handle: HandleInbound): ChatApi {
   return {
     commands: commands.map(({ run: _run, ...shape }) => shape),
     handle,
     async suggest(request) {
       const param = findCommand(commands, request.command)?.params[request.param];
       if (param === undefined) return [];
-      const all = await choicesFor(deps, commands, param.type, request);
-      return bestFirst(all, request.typed).slice(0, MOST_CHOICES);
+      const all = await listChoices(deps, commands, param.type, request);
+      return rankChoices(all, request.typed).slice(0, MAX_CHOICES);
     },
-    home: (person) => home(deps, person),
+    home: (person) => renderHome(deps, person),
   };
 }
 
-async function choicesFor(
-  deps: SurfaceDeps,
+async function listChoices(
+  deps: ChatApiDeps,
   commands: readonly Command[],
   type: ParamType,
   request: SuggestRequest,
@@ -59,7 +59,7 @@ async function choicesFor(
     case 'enum':
       return type.values.map((value) => choice(value, ''));
     case 'text':
-      return request.command === 'timeline' ? whatHasATimeline(deps, request.person) : [];
+      return request.command === 'timeline' ? timelineChoices(deps, request.person) : [];
     case 'moment':
       return type.or.map((value) => choice(value, ''));
     case 'int':
@@ -71,66 +71,68 @@ async function choicesFor(
   }
 }
 
-function clusterChoices(deps: SurfaceDeps, person: Person): readonly Choice[] {
+function clusterChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
   return visibleClusters(person, deps.clusters).map(({ name, description }) => choice(name, description ?? ''));
 }
 
-async function runChoices(deps: SurfaceDeps, person: Person): Promise<readonly Choice[]> {
+async function runChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
   const visible = new Set(visibleClusters(person, deps.clusters).map(({ name }) => name));
-  const runs = await deps.store.listRuns({ limit: MOST_RUNS });
+  const runs = await deps.store.listRuns({ limit: MAX_RUNS });
   return runs
     .filter(({ cluster }) => visible.has(cluster))
     .map(({ id, cluster, strategy, state }) => choice(id, `${cluster}, ${strategy}, ${state}`));
 }
 
-async function incidentChoices(deps: SurfaceDeps, person: Person): Promise<readonly Choice[]> {
-  const incidents = await visibleIncidents({ deps, person });
+async function incidentChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
+  const incidents = await listVisibleIncidents({ deps, person });
   const open = incidents.filter(({ state }) => state !== 'resolved');
-  const over = incidents.filter(({ state }) => state === 'resolved');
-  return [...open, ...over].map(({ id, cluster, state, title }) => choice(id, `${cluster}, ${state}: ${title}`));
+  const resolved = incidents.filter(({ state }) => state === 'resolved');
+  return [...open, ...resolved].map(({ id, cluster, state, title }) => choice(id, `${cluster}, ${state}: ${title}`));
 }
 
-async function whatHasATimeline(deps: SurfaceDeps, person: Person): Promise<readonly Choice[]> {
+async function timelineChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
   const [incidents, runs] = await Promise.all([incidentChoices(deps, person), runChoices(deps, person)]);
   return [...clusterChoices(deps, person), ...incidents, ...runs];
 }
 
-function choice(value: string, more: string): Choice {
-  const label = more === '' ? value : `${value} · ${more}`;
-  return { value, label: label.length > LONGEST_LABEL ? `${label.slice(0, LONGEST_LABEL - 1)}…` : label };
+function choice(value: string, detail: string): Choice {
+  const label = detail === '' ? value : `${value} · ${detail}`;
+  return { value, label: label.length > MAX_LABEL_LENGTH ? `${label.slice(0, MAX_LABEL_LENGTH - 1)}…` : label };
 }
 
-/** What begins so, then what has it somewhere, then what is spelled nearly so; each in the given order. */
-function bestFirst(all: readonly Choice[], typed: string): readonly Choice[] {
-  const wanted = typed.trim().toLowerCase();
-  if (wanted === '') return all;
+/**
+ * Filters and ranks choices: exact match, then prefix, then substring, then near misspelling. Ties keep their order.
+ */
+function rankChoices(all: readonly Choice[], typed: string): readonly Choice[] {
+  const query = typed.trim().toLowerCase();
+  if (query === '') return all;
   const rank = ({ value, label }: Choice): number => {
     const name = value.toLowerCase();
-    if (name === wanted) return 0;
-    if (name.startsWith(wanted)) return 1;
-    if (label.toLowerCase().includes(wanted)) return 2;
-    return wanted.length >= 3 && editDistance(wanted.slice(0, 64), name) <= Math.max(1, Math.floor(name.length / 3))
+    if (name === query) return 0;
+    if (name.startsWith(query)) return 1;
+    if (label.toLowerCase().includes(query)) return 2;
+    return query.length >= 3 && editDistance(query.slice(0, 64), name) <= Math.max(1, Math.floor(name.length / 3))
       ? 3
       : 4;
   };
   return all
-    .map((each) => ({ each, rank: rank(each) }))
+    .map((candidate) => ({ each: candidate, rank: rank(candidate) }))
     .filter((ranked) => ranked.rank < 4)
     .sort((a, b) => a.rank - b.rank)
     .map(({ each }) => each);
 }
 
-async function home(deps: SurfaceDeps, person: Person): Promise<Message> {
+async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
   const clusters = visibleClusters(person, deps.clusters);
   const visible = new Set(clusters.map(({ name }) => name));
   const [incidents, runs, states] = await Promise.all([
-    visibleIncidents({ deps, person }),
+    listVisibleIncidents({ deps, person }),
     deps.store.listRuns({ states: ['awaiting-approval', 'running', 'paused'] }),
     Promise.all(
       clusters.map(async ({ name, description }) => ({
         name,
         description,
-        memory: await findMemberMemory(deps.store, name),
+        memory: await loadMemberStates(deps.store, name),
         titles: await findLastTitles(deps.store, name),
       })),
     ),
@@ -144,18 +146,27 @@ async function home(deps: SurfaceDeps, person: Person): Promise<Message> {
     clusters: states,
     incidents: incidents.filter(({ state }) => state !== 'resolved'),
     runs: shown,
-    actions: lineActions(deps.tokenKey, homeButtons(shown, clusters)),
+    actions: buildCommandActions(deps.tokenKey, buildHomeButtons(shown, clusters)),
   });
 }
 
-const MOST_HOME_BUTTONS = 5;
+const MAX_HOME_BUTTONS = 5;
 
-/** A plan is read before it is approved; where none waits, a fresh look is what one comes for. */
-function homeButtons(runs: readonly Run[], clusters: readonly ClusterConfig[]): readonly LineButton[] {
+/**
+ * Returns buttons that open the pending plans, so that they are read before approval, followed by a status button for
+ * each cluster.
+ */
+function buildHomeButtons(runs: readonly Run[], clusters: readonly ClusterConfig[]): readonly CommandButton[] {
   const waiting = runs.filter(({ state }) => state === 'awaiting-approval');
-  const plans = waiting.map(
-    ({ id, cluster }): LineButton => ({ label: planForLabel(cluster), line: `runs ${id}`, style: 'primary' }),
+  const planButtons = waiting.map(
+    ({ id, cluster }): CommandButton => ({
+      label: formatPendingPlanLabel(cluster),
+      line: `runs ${id}`,
+      style: 'primary',
+    }),
   );
-  const looks = clusters.map(({ name }): LineButton => ({ label: lookAtLabel(name), line: `status ${name}` }));
-  return [...plans, ...looks].slice(0, MOST_HOME_BUTTONS);
+  const statusButtons = clusters.map(
+    ({ name }): CommandButton => ({ label: formatClusterStatusLabel(name), line: `status ${name}` }),
+  );
+  return [...planButtons, ...statusButtons].slice(0, MAX_HOME_BUTTONS);
 }

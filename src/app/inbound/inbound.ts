@@ -1,125 +1,142 @@
 /**
- * The one way in: deduplicate → parse → check the role → handle → answer. The boundary that turns a throw into problem `internal`
- * is here and nowhere else.
+ * The single entry point for chat events: deduplicate, parse, check the role, handle and reply. This is the only place
+ * that turns an exception into an `internal` problem.
  */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
-import { isFull, StoreError } from '../../ports/store.ts';
+import { isDiskFullError, StoreError } from '../../ports/store.ts';
 import type { Address } from '../../ports/chat.ts';
-import { askForRoleWords, nothingToViewWords, wentWrong } from '../../messages/answers/door.ts';
-import { notDoing } from '../../messages/answers/not-done.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import { refusalOf, refusedRole, visibleClusters } from '../context/authorise.ts';
-import { createCall, type Call } from '../context/command-context.ts';
+import { formatAskForRoleHint, formatNoViewableClusters, formatInternalError } from '../../messages/answers/door.ts';
+import { formatRefusedCommandTitle } from '../../messages/answers/not-done.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import { createCommandContext, type CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/clusters.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { lineOfToken } from '../context/line-button.ts';
-import { createLimit, limitProblem, type Admit } from './rate-limit.ts';
-import { addForeignNote, type ForeignNote } from '../incident/note.ts';
+import { parseCommandToken } from '../context/line-button.ts';
+import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-limit.ts';
+import { addChatNote, type ChatNote } from '../incident/note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { parseLine, type ParsedLine } from '../parser/parse.ts';
-import { press } from './button-click.ts';
+import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
 
 export interface Inbound {
-  /** The platform's id of this event: a repeated delivery has the same. */
+  /** The platform's ID for this event. A redelivery has the same ID. */
   readonly deliveryId: string;
   readonly person: Person;
   readonly address: Address;
   readonly body:
     | { readonly kind: 'line'; readonly text: string }
-    /** A slash command with options, or a form that was filled in. */
+    /** A slash command with named options, or a submitted form. */
     | { readonly kind: 'fields'; readonly command: string; readonly fields: Fields }
-    /** `text` is what the person wrote where the button asks for words. */
+    /** A button click. `text` is the user's input if the button prompts for text. */
     | {
         readonly kind: 'press';
         readonly token: string;
         readonly text?: string | null;
-        /** The message that has the button, where the platform says it: what is asked there is answered in its thread. */
+        /**
+         * ID of the message that contains the button, if the platform provides it. Replies go to that message's thread.
+         */
         readonly message?: string | null;
       }
-    | { readonly kind: 'note'; readonly note: ForeignNote };
-  /** Fires when the person no longer waits for the answer. */
+    | { readonly kind: 'note'; readonly note: ChatNote };
+  /** Fires when the user stops waiting for the reply. */
   readonly detached: AbortSignal;
 }
 
-interface Outcome {
+interface InboundOutcome {
   readonly kind: 'handled' | 'duplicate' | 'threw';
-  /** Runs whose end this process answers for. */
+  /** The runs that the command acted on, whose outcome affects the console's exit code. */
   readonly runs: readonly RunId[];
-  /** The person asked not to wait for the run. */
+  /** Whether the user asked not to wait for the run. */
   readonly background: boolean;
 }
 
-export type HandleInbound = (inbound: Inbound) => Promise<Outcome>;
+export type HandleInbound = (inbound: Inbound) => Promise<InboundOutcome>;
 
 export function createInbound(deps: AppDeps, commands: readonly Command[]): HandleInbound {
-  const admit = createLimit(deps.clock);
+  const rateLimiter = createRateLimiter(deps.clock);
   return async (received) => {
-    const inbound = withTypedLine(deps, received);
+    const inbound = expandCommandButton(deps, received);
     const runs = new Set<RunId>();
-    const outcome = (kind: Outcome['kind'], background = false): Outcome => ({ kind, runs: [...runs], background });
-    const call = createCall({
+    const outcome = (kind: InboundOutcome['kind'], background = false): InboundOutcome => ({
+      kind,
+      runs: [...runs],
+      background,
+    });
+    const ctx = createCommandContext({
       deps,
       person: inbound.person,
       address: inbound.address,
       detached: inbound.detached,
-      handles: (run) => runs.add(run),
-      under: underOf(received),
+      trackRun: (run) => runs.add(run),
+      parentMessage: getButtonMessageId(received),
     });
     try {
-      const claim = await claimOf(deps, inbound);
+      const claim = await claimDelivery(deps, inbound);
       if (claim === 'seen') return outcome('duplicate');
       if (claim !== 'new') {
-        await readOnly(call, commands, inbound, claim);
+        await handleWithFullDisk(ctx, commands, inbound, claim);
         return outcome('handled');
       }
       if (inbound.body.kind === 'press') {
-        await press(call, inbound.body.token, inbound.body.text ?? null);
+        await handleButtonClick(ctx, inbound.body.token, inbound.body.text ?? null);
         return outcome('handled');
       }
       if (inbound.body.kind === 'note') {
-        await addForeignNote(call, inbound.body.note);
+        await addChatNote(ctx, inbound.body.note);
         return outcome('handled');
       }
-      if (!(await isAdmitted(call, commands, inbound.body, admit))) return outcome('handled');
-      const background = await handleCommand(call, commands, inbound.body);
+      if (!(await enforceRateLimit(ctx, commands, inbound.body, rateLimiter))) return outcome('handled');
+      const background = await handleCommand(ctx, commands, inbound.body);
       return outcome('handled', background);
     } catch (error) {
-      await answerThrow(call, error);
+      await reportException(ctx, error);
       return outcome('threw');
     }
   };
 }
 
-/** A button that stands for a line is that line, said by whoever pressed it. */
-function withTypedLine({ tokenKey }: AppDeps, inbound: Inbound): Inbound {
-  const text = inbound.body.kind === 'press' ? lineOfToken(tokenKey, inbound.body.token) : null;
+/** Converts a click on a command button into that command, as if the user had typed it. */
+function expandCommandButton({ tokenKey }: AppDeps, inbound: Inbound): Inbound {
+  const text = inbound.body.kind === 'press' ? parseCommandToken(tokenKey, inbound.body.token) : null;
   return text === null ? inbound : { ...inbound, body: { kind: 'line', text } };
 }
 
-function underOf({ body }: Inbound): string | null {
+function getButtonMessageId({ body }: Inbound): string | null {
   return body.kind === 'press' ? (body.message ?? null) : null;
 }
 
-/** Whether this event is new, as far as the store can tell. A full disk must not keep people from looking at their clusters. */
-async function claimOf(deps: AppDeps, { deliveryId }: Inbound): Promise<'new' | 'seen' | StoreError> {
+/**
+ * Claims the delivery ID to detect duplicates. A full-disk error is returned instead of thrown, so that read-only
+ * commands keep working.
+ */
+async function claimDelivery(deps: AppDeps, { deliveryId }: Inbound): Promise<'new' | 'seen' | StoreError> {
   try {
     return (await deps.store.claimDelivery(deliveryId, deps.clock.nowMs())) ? 'new' : 'seen';
   } catch (error) {
-    if (isFull(error)) return error;
+    if (isDiskFullError(error)) return error;
     throw error;
   }
 }
 
-/** What only reads is answered, and the full disk is told of after it; everything else is refused with it. */
-async function readOnly(call: Call, commands: readonly Command[], { body }: Inbound, full: StoreError): Promise<void> {
-  const parsed = isCommand(body) ? parseFor(call, commands, body) : null;
+/**
+ * Handles an event while the disk is full. A read-only command runs and is followed by the disk error. Any other event
+ * throws that error.
+ */
+async function handleWithFullDisk(
+  ctx: CommandContext,
+  commands: readonly Command[],
+  { body }: Inbound,
+  diskError: StoreError,
+): Promise<void> {
+  const parsed = isCommand(body) ? parseCommand(ctx, commands, body) : null;
   const role = parsed?.ok === true ? parsed.value.command.role : 'operate';
-  if (!isCommand(body) || (role !== null && role !== 'view')) throw full;
-  await handleCommand(call, commands, body);
-  await answerProblem(call, full.problem);
+  if (!isCommand(body) || (role !== null && role !== 'view')) throw diskError;
+  await handleCommand(ctx, commands, body);
+  await replyWithProblem(ctx, diskError.problem);
 }
 
 type CommandBody = Extract<Inbound['body'], { kind: 'line' | 'fields' }>;
@@ -128,66 +145,78 @@ function isCommand(body: Inbound['body']): body is CommandBody {
   return body.kind === 'line' || body.kind === 'fields';
 }
 
-function parseFor(call: Call, commands: readonly Command[], body: CommandBody): ReturnType<typeof parseLine> {
-  // A person learns no cluster's name from a suggestion that they may not view.
-  const clusters = visibleClusters(call.person, call.deps.clusters);
+function parseCommand(
+  ctx: CommandContext,
+  commands: readonly Command[],
+  body: CommandBody,
+): ReturnType<typeof parseLine> {
+  // Parse against the visible clusters only, so that suggestions do not leak the names of other clusters.
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const names = clusters.map(({ name }) => name);
   const clustersOf = (member: string): readonly string[] =>
     clusters.filter(({ members }) => members.some(({ name }) => name === member)).map(({ name }) => name);
-  const known = { clustersOf, now: call.deps.clock.nowMs() };
+  const hints = { clustersOf, now: ctx.deps.clock.nowMs() };
   return body.kind === 'line'
-    ? parseLine(body.text, commands, names, known)
-    : parseFields(body.command, body.fields, commands, names, known);
+    ? parseLine(body.text, commands, names, hints)
+    : parseFields(body.command, body.fields, commands, names, hints);
 }
 
-/** A line that is no command counts too: it gets an answer like any other. */
-async function isAdmitted(call: Call, commands: readonly Command[], body: CommandBody, admit: Admit): Promise<boolean> {
-  const parsed = parseFor(call, commands, body);
-  const typed = body.kind === 'fields' ? body.command : body.text;
-  const admission = admit(call.person, parsed.ok ? parsed.value.command.name : typed);
-  if (admission.kind === 'over') await answerProblem(call, limitProblem(admission.waitMs));
-  return admission.kind === 'admitted';
+/** Applies the rate limit. Unparsable input counts too, because it also produces a reply. */
+async function enforceRateLimit(
+  ctx: CommandContext,
+  commands: readonly Command[],
+  body: CommandBody,
+  rateLimiter: RateLimiter,
+): Promise<boolean> {
+  const parsed = parseCommand(ctx, commands, body);
+  const commandText = body.kind === 'fields' ? body.command : body.text;
+  const rateLimit = rateLimiter(ctx.person, parsed.ok ? parsed.value.command.name : commandText);
+  if (rateLimit.kind === 'over') await replyWithProblem(ctx, rateLimitProblem(rateLimit.waitMs));
+  return rateLimit.kind === 'admitted';
 }
 
-async function handleCommand(call: Call, commands: readonly Command[], body: CommandBody): Promise<boolean> {
-  const parsed = parseFor(call, commands, body);
+async function handleCommand(ctx: CommandContext, commands: readonly Command[], body: CommandBody): Promise<boolean> {
+  const parsed = parseCommand(ctx, commands, body);
   if (!parsed.ok) {
-    await answerProblem(call, parsed.error);
+    await replyWithProblem(ctx, parsed.error);
     return false;
   }
-  if (await refusedBefore(call, parsed.value)) return false;
+  if (await refuseIfUnauthorized(ctx, parsed.value)) return false;
   const { command, values } = parsed.value;
-  await command.run(call, values);
+  await command.run(ctx, values);
   return values['no-wait'] === true;
 }
 
-/** The role on the named cluster; commands about a run ask for it once they know the run, decisions ask the whole policy. */
-async function refusedBefore(call: Call, { command, values }: ParsedLine): Promise<boolean> {
+/**
+ * Checks the role on the named cluster and returns true if the command was refused. Commands about a run check the role
+ * after resolving the run, and approvals are checked against the full policy.
+ */
+async function refuseIfUnauthorized(ctx: CommandContext, { command, values }: ParsedLine): Promise<boolean> {
   const cluster = Object.entries(command.params).find(([, param]) => param.type.kind === 'cluster')?.[0];
   const name = cluster === undefined ? null : values[cluster];
   if (command.role === null || command.role === 'approve') return false;
   if (typeof name === 'string') {
-    const refusal = refusedRole(call.person, command.role, requireCluster(call.deps, name));
+    const refusal = findRoleRefusal(ctx.person, command.role, requireCluster(ctx.deps, name));
     if (refusal === null) return false;
-    await refuse(call, notDoing(command.name, name), refusal);
+    await refuse(ctx, formatRefusedCommandTitle(command.name, name), refusal);
     return true;
   }
-  const first = call.deps.clusters[0];
-  if (visibleClusters(call.person, call.deps.clusters).length > 0 || first === undefined) return false;
-  const reason = { code: 'not-allowed', text: nothingToViewWords() } as const;
-  await refuse(call, notDoing(command.name, null), {
-    ...refusalOf(first, [reason], askForRoleWords()),
+  const first = ctx.deps.clusters[0];
+  if (visibleClusters(ctx.person, ctx.deps.clusters).length > 0 || first === undefined) return false;
+  const reason = { code: 'not-allowed', text: formatNoViewableClusters() } as const;
+  await refuse(ctx, formatRefusedCommandTitle(command.name, null), {
+    ...buildClusterRefusal(first, [reason], formatAskForRoleHint()),
     cluster: null,
   });
   return true;
 }
 
-async function answerThrow(call: Call, error: unknown): Promise<void> {
-  call.deps.log.error('a command threw', {}, error);
-  const problem: Problem = error instanceof StoreError ? error.problem : { code: 'internal', ...wentWrong() };
+async function reportException(ctx: CommandContext, error: unknown): Promise<void> {
+  ctx.deps.log.error('a command threw', {}, error);
+  const problem: Problem = error instanceof StoreError ? error.problem : { code: 'internal', ...formatInternalError() };
   try {
-    await answerProblem(call, problem);
-  } catch (second) {
-    call.deps.log.error('the answer to a throw threw', {}, second);
+    await replyWithProblem(ctx, problem);
+  } catch (replyError) {
+    ctx.deps.log.error('the answer to a throw threw', {}, replyError);
   }
 }

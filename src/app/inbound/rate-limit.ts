@@ -1,49 +1,51 @@
 /**
- * How many commands one person gets in a chat: so many a minute, then one line that says when the next one counts, then silence until
- * then. Whatever decides over a run always gets through, and the console has no limit.
+ * Per-user rate limit for chat commands. A user over the limit gets one reply that says when to retry, and further
+ * commands are ignored until then. Commands that control a run, and the console, are exempt.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Clock } from '../../ports/system.ts';
-import { tooManyCommands } from '../../messages/answers/door.ts';
-import type { Call } from '../context/command-context.ts';
+import { formatRateLimited } from '../../messages/answers/door.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { suggest } from '../parser/suggest.ts';
 
-const MOST = 10;
+const MAX_COMMANDS = 10;
 const WINDOW_MS = 60_000;
-/** Somebody at work on a run must never be held up by what was asked before. */
-const ALWAYS: readonly string[] = ['approve', 'reject', 'abort', 'resume'];
+/** Commands that control a run are exempt, so that earlier commands can never delay an operator. */
+const EXEMPT_COMMANDS: readonly string[] = ['approve', 'reject', 'abort', 'resume'];
 
-/** `over`: with the time in ms until the next command counts, once; then `silent`. */
-type Admission = { readonly kind: 'admitted' | 'silent' } | { readonly kind: 'over'; readonly waitMs: number };
+/** The first command over the limit returns `over` with the time to wait. Later ones return `silent`. */
+type RateLimitResult = { readonly kind: 'admitted' | 'silent' } | { readonly kind: 'over'; readonly waitMs: number };
 
-/** `typed`: the name of a command, or a line that none could be read from. */
-export type Admit = (person: Call['person'], typed: string) => Admission;
+/** `commandText` is the command name, or the raw input if it could not be parsed. */
+export type RateLimiter = (person: CommandContext['person'], commandText: string) => RateLimitResult;
 
-export function createLimit(clock: Pick<Clock, 'monotonicMs'>): Admit {
-  const people = new Map<string, { times: readonly number[]; told: boolean }>();
-  return ({ platform, id }, typed) => {
-    if (platform === 'console' || decides(typed)) return { kind: 'admitted' };
+export function createRateLimiter(clock: Pick<Clock, 'monotonicMs'>): RateLimiter {
+  const people = new Map<string, { times: readonly number[]; notified: boolean }>();
+  return ({ platform, id }, commandText) => {
+    if (platform === 'console' || isExempt(commandText)) return { kind: 'admitted' };
     const now = clock.monotonicMs();
     for (const [key, { times }] of people) if ((times.at(-1) ?? 0) <= now - WINDOW_MS) people.delete(key);
     const key = `${platform}:${id}`;
-    const known = people.get(key) ?? { times: [], told: false };
-    const times = known.times.filter((at) => at > now - WINDOW_MS);
+    const usage = people.get(key) ?? { times: [], notified: false };
+    const times = usage.times.filter((at) => at > now - WINDOW_MS);
     const [first = now] = times;
-    if (times.length < MOST) {
-      people.set(key, { times: [...times, now], told: false });
+    if (times.length < MAX_COMMANDS) {
+      people.set(key, { times: [...times, now], notified: false });
       return { kind: 'admitted' };
     }
-    people.set(key, { times, told: true });
-    return known.told ? { kind: 'silent' } : { kind: 'over', waitMs: first + WINDOW_MS - now };
+    people.set(key, { times, notified: true });
+    return usage.notified ? { kind: 'silent' } : { kind: 'over', waitMs: first + WINDOW_MS - now };
   };
 }
 
-/** Also when it is misspelt or lacks a word: somebody at work on a run must hear of the slip. */
-function decides(typed: string): boolean {
-  const words = typed.toLowerCase().split(/\s+/).slice(0, 2);
-  return words.some((word) => suggest(word, ALWAYS) !== null);
+/**
+ * Also matches misspelled or incomplete commands, because an operator who is handling a run must see the input error.
+ */
+function isExempt(commandText: string): boolean {
+  const words = commandText.toLowerCase().split(/\s+/).slice(0, 2);
+  return words.some((word) => suggest(word, EXEMPT_COMMANDS) !== null);
 }
 
-export function limitProblem(waitMs: number): Problem {
-  return { code: 'too-many-commands', ...tooManyCommands(MOST, Math.max(1, Math.ceil(waitMs / 1000))) };
+export function rateLimitProblem(waitMs: number): Problem {
+  return { code: 'too-many-commands', ...formatRateLimited(MAX_COMMANDS, Math.max(1, Math.ceil(waitMs / 1000))) };
 }

@@ -1,163 +1,189 @@
 /**
- * Which incident a command is about: the one whose id begins so, or whose cluster or run the words begin with; else the one whose thread it was typed in, the one of the channel's
- * cluster, or the only one that fits. Incidents of clusters that the person may not view don't exist for them.
+ * Resolves which incident a command refers to: by ID prefix, or by a cluster or run at the start of the text. Otherwise
+ * it is the incident of the current thread, that of the channel's cluster, or the only one in a matching state.
+ * Incidents of clusters that the user may not view are treated as nonexistent.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
 import type { Person } from '../../domain/policy/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import type { Rendered } from '../../ports/chat.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 import type { Card } from '../../ports/store.ts';
 import {
-  incidentNamedLaterWords,
-  noIncidentFitsWords,
-  noSuchIncidentWords,
-  severalIncidentsBeginWords,
-  severalIncidentsFitWords,
-  whichIncidentTitle,
+  formatIncidentMentionedInText,
+  formatNoMatchingIncident,
+  formatIncidentNotFound,
+  formatAmbiguousIncidentPrefix,
+  formatAmbiguousIncident,
+  formatWhichIncidentTitle,
 } from '../../messages/answers/incidents.ts';
 import { renderProblem, renderRefusal } from '../context/answer.ts';
 import { visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { afterLead, idsIn, isWholeId, readFirstWord, readId, readName, wordsBehind } from '../parser/name-word.ts';
-import { isDashAlone } from '../parser/option-word.ts';
+import {
+  stripFillerWords,
+  findIdsInText,
+  isCompleteId,
+  parseLeadingId,
+  matchId,
+  matchName,
+  getTextAfterName,
+} from '../parser/name-word.ts';
+import { isLoneDash } from '../parser/option-word.ts';
 import { suggest } from '../parser/suggest.ts';
-import { lxd, bare } from '../../domain/common/rich-text.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-export interface IncidentQuestion {
-  /** Id or its beginning, as typed. */
+export interface IncidentSelector {
+  /** The incident ID or ID prefix, as typed. */
   readonly id: string | null;
   readonly cluster: string | null;
-  /** States that fit when no id is given. */
+  /** The states that match when no ID is given. */
   readonly fits: readonly IncidentState[];
-  /** `incident ack`, for the answer. */
+  /** The command to name in error replies, such as `incident ack`. */
   readonly command: string;
 }
 
-export async function visibleIncidents(call: {
+export async function listVisibleIncidents(ctx: {
   readonly deps: Pick<AppDeps, 'store' | 'clusters'>;
   readonly person: Person;
 }): Promise<readonly Incident[]> {
-  const visible = new Set(visibleClusters(call.person, call.deps.clusters).map(({ name }) => name));
-  return (await call.deps.store.listIncidents({})).filter(({ cluster }) => visible.has(cluster));
+  const visible = new Set(visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name));
+  return (await ctx.deps.store.listIncidents({})).filter(({ cluster }) => visible.has(cluster));
 }
 
-export async function chooseIncident(call: Call, question: IncidentQuestion): Promise<Result<Incident, Rendered>> {
-  const all = await visibleIncidents(call);
-  return question.id === null ? chooseAmong(call, all, question) : byPrefix(all, question.id, question.command);
+export async function chooseIncident(
+  ctx: CommandContext,
+  selector: IncidentSelector,
+): Promise<Result<Incident, RenderedMessage>> {
+  const all = await listVisibleIncidents(ctx);
+  return selector.id === null ? chooseAmong(ctx, all, selector) : findByPrefix(all, selector.id, selector.command);
 }
 
-/** What a command is about, and its free text without the id that stood in it. */
-export interface IncidentAndWords {
+/** The selected incident, and the command's free text with any leading ID removed. */
+export interface IncidentAndText {
   readonly incident: Incident;
-  readonly words: string | null;
+  readonly freeText: string | null;
 }
 
 /**
- * The same where free text follows: its first word may be an id of letters alone, a slip for one, a cluster or a run, and then no other
- * incident is meant. A note may begin with another cluster all the same: `incident note lab is slow, too`.
+ * Like `chooseIncident`, for commands that take free text. If the first word is a letters-only ID, a mistyped ID, a
+ * cluster or a run, no unrelated incident is selected. A note may still start with another cluster's name, as in
+ * `incident note lab is slow, too`.
  */
-export async function chooseIncidentWithWords(
-  call: Call,
-  question: IncidentQuestion,
-  words: string | null,
-): Promise<Result<IncidentAndWords, Rendered>> {
-  if (question.id !== null || question.cluster !== null || words === null) {
-    return withWords(await chooseIncident(call, question), words);
+export async function chooseIncidentWithText(
+  ctx: CommandContext,
+  selector: IncidentSelector,
+  freeText: string | null,
+): Promise<Result<IncidentAndText, RenderedMessage>> {
+  if (selector.id !== null || selector.cluster !== null || freeText === null) {
+    return withText(await chooseIncident(ctx, selector), freeText);
   }
-  const all = await visibleIncidents(call);
-  const first = readFirstWord('incident', words, idsOf(all));
+  const all = await listVisibleIncidents(ctx);
+  const first = parseLeadingId('incident', freeText, listIds(all));
   const named = first?.kind === 'id' ? all.find(({ id }) => id === first.id) : undefined;
-  if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, words: first.words });
-  if (first?.kind === 'unknown') return err(unknownIncident(first.typed, first.near, question.command));
-  const here = await chooseAmong(call, all, question);
-  const isNote = question.command === 'incident note';
+  if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, freeText: first.rest });
+  if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
+  const implied = await chooseAmong(ctx, all, selector);
+  const isNote = selector.command === 'incident note';
   const other = isNote
     ? undefined
-    : idsIn('incident', words, idsOf(all)).find((id) => !here.ok || id !== here.value.id);
-  if (other !== undefined) return err(otherNamed(all, other, question));
-  const group = groupNamed(call, words, isNote);
-  if (group === null) return withWords(here, words);
-  const about = await chooseAmong(call, all.filter(group.holds), { ...question, of: group.name });
-  if (question.command === 'incident lead' || group.rest === null) return withWords(about, group.rest);
-  if (!isNote) return withWords(about, words);
-  if (!about.ok) return withWords(group.isAddressed ? about : here, words);
-  const isClear = group.isAddressed || !here.ok || here.value.id === about.value.id;
-  return isClear ? withWords(about, words) : err(whichOf([here.value, about.value], question));
+    : findIdsInText('incident', freeText, listIds(all)).find((id) => !implied.ok || id !== implied.value.id);
+  if (other !== undefined) return err(mentionedIncidentError(all, other, selector));
+  const scope = parseScope(ctx, freeText, isNote);
+  if (scope === null) return withText(implied, freeText);
+  const scoped = await chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
+  if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
+  if (!isNote) return withText(scoped, freeText);
+  if (!scoped.ok) return withText(scope.isLabel ? scoped : implied, freeText);
+  const isClear = scope.isLabel || !implied.ok || implied.value.id === scoped.value.id;
+  return isClear ? withText(scoped, freeText) : err(ambiguousIncidentError([implied.value, scoped.value], selector));
 }
 
-function withWords(chosen: Result<Incident, Rendered>, words: string | null): Result<IncidentAndWords, Rendered> {
-  return chosen.ok ? ok({ incident: chosen.value, words }) : chosen;
+function withText(
+  chosen: Result<Incident, RenderedMessage>,
+  freeText: string | null,
+): Result<IncidentAndText, RenderedMessage> {
+  return chosen.ok ? ok({ incident: chosen.value, freeText }) : chosen;
 }
 
-/** Incidents that the first word names together: those of a cluster, or of a run. */
-interface Group {
+/** The cluster or run named by the first word, as a filter on incidents. */
+interface IncidentScope {
   readonly name: string;
-  /** `lab: …` speaks to it, `lab is slow` perhaps about it. */
-  readonly isAddressed: boolean;
-  readonly holds: (incident: Incident) => boolean;
-  /** The words behind the name, or null. */
+  /** True if the name is used as a label (`lab: …`), false if it may only start a sentence (`lab is slow`). */
+  readonly isLabel: boolean;
+  readonly includes: (incident: Incident) => boolean;
+  /** The text after the name, or null if there is none. */
   readonly rest: string | null;
 }
 
-/** In a note `in lab the lights went out` is a sentence; only `on lab: …` speaks to it. */
-function groupNamed(call: Call, text: string, isNote: boolean): Group | null {
-  const { text: words, isLed } = afterLead(text);
-  const [first = '', second = ''] = words.split(/\s+/, 2);
-  const clusters = visibleClusters(call.person, call.deps.clusters).map(({ name }) => name);
-  const cluster = readName(clusters, first);
-  const run = cluster === null ? readId('run', first) : null;
+/**
+ * Reads a leading cluster name or run ID. In a note, `in lab the lights went out` is ordinary text, and only a form
+ * such as `on lab: …` selects the cluster.
+ */
+function parseScope(ctx: CommandContext, text: string, isNote: boolean): IncidentScope | null {
+  const { text: freeText, hadFiller } = stripFillerWords(text);
+  const [first = '', second = ''] = freeText.split(/\s+/, 2);
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const cluster = matchName(clusters, first);
+  const run = cluster === null ? matchId('run', first) : null;
   const read = cluster ?? run;
-  if (read === null || (run !== null && !isWholeId('run', run.name))) return null;
-  const { name, taken } = read;
-  if (isNote && isLed && !/[:,\uff1a]/.test(first) && !isDashAlone(second)) return null;
+  if (read === null || (run !== null && !isCompleteId('run', run.name))) return null;
+  const { name, consumed } = read;
+  if (isNote && hadFiller && !/[:,\uff1a]/.test(first) && !isLoneDash(second)) return null;
   return {
     name,
-    isAddressed: run !== null || /[:,\uff1a]/.test(first) || isDashAlone(second),
-    holds: (incident) => (run === null ? incident.cluster === name : incident.runs.some((id) => id === name)),
-    rest: wordsBehind(words, taken),
+    isLabel: run !== null || /[:,\uff1a]/.test(first) || isLoneDash(second),
+    includes: (incident) => (run === null ? incident.cluster === name : incident.runs.some((id) => id === name)),
+    rest: getTextAfterName(freeText, consumed),
   };
 }
 
 async function chooseAmong(
-  call: Call,
+  ctx: CommandContext,
   all: readonly Incident[],
-  question: IncidentQuestion & { readonly of?: string },
-): Promise<Result<Incident, Rendered>> {
-  const ofCluster = all.filter(({ cluster }) => question.cluster === null || cluster === question.cluster);
-  const here = question.cluster === null ? await incidentHere(call, ofCluster) : undefined;
-  const fitting = ofCluster.filter(({ state }) => question.fits.includes(state));
-  const [first] = fitting;
-  if (here !== undefined) return ok(here);
-  // Of those that are over, the newest is meant.
-  if (first !== undefined && (fitting.length === 1 || fitting.every(({ state }) => state === 'resolved')))
+  selector: IncidentSelector & { readonly of?: string },
+): Promise<Result<Incident, RenderedMessage>> {
+  const ofCluster = all.filter(({ cluster }) => selector.cluster === null || cluster === selector.cluster);
+  const implied = selector.cluster === null ? await findImpliedIncident(ctx, ofCluster) : undefined;
+  const candidates = ofCluster.filter(({ state }) => selector.fits.includes(state));
+  const [first] = candidates;
+  if (implied !== undefined) return ok(implied);
+  // If all matching incidents are resolved, pick the newest.
+  if (first !== undefined && (candidates.length === 1 || candidates.every(({ state }) => state === 'resolved')))
     return ok(first);
-  if (first === undefined) return err(noneFits(ofCluster, question));
-  return err(whichOf(fitting, question));
+  if (first === undefined) return err(noMatchingIncidentError(ofCluster, selector));
+  return err(ambiguousIncidentError(candidates, selector));
 }
 
-/** The words speak of an incident, but don't begin with it. */
-function otherNamed(all: readonly Incident[], other: string, { command }: IncidentQuestion): Rendered {
-  if (!idsOf(all).includes(other)) return unknownIncident(other, suggest(other, idsOf(all)), command);
-  return renderRefusal(whichIncidentTitle(), {
+/** Builds the error for text that mentions an incident ID somewhere other than at its start. */
+function mentionedIncidentError(
+  all: readonly Incident[],
+  other: string,
+  { command }: IncidentSelector,
+): RenderedMessage {
+  if (!listIds(all).includes(other)) return unknownIncidentError(other, suggest(other, listIds(all)), command);
+  return renderRefusal(formatWhichIncidentTitle(), {
     cluster: null,
-    reasons: [{ code: 'ambiguous-incident', text: incidentNamedLaterWords(other) }],
-    next: bare(`${command} ${other}`),
+    reasons: [{ code: 'ambiguous-incident', text: formatIncidentMentionedInText(other) }],
+    next: unprefixedCommand(`${command} ${other}`),
   });
 }
 
-function whichOf(fitting: readonly Incident[], { command }: IncidentQuestion): Rendered {
-  return renderRefusal(whichIncidentTitle(), {
+function ambiguousIncidentError(candidates: readonly Incident[], { command }: IncidentSelector): RenderedMessage {
+  return renderRefusal(formatWhichIncidentTitle(), {
     cluster: null,
-    reasons: [{ code: 'ambiguous-incident', text: severalIncidentsFitWords(fitting) }],
-    next: bare(`${command} ${fitting[0]?.id ?? ''}`.trim()),
+    reasons: [{ code: 'ambiguous-incident', text: formatAmbiguousIncident(candidates) }],
+    next: unprefixedCommand(`${command} ${candidates[0]?.id ?? ''}`.trim()),
   });
 }
 
-/** The incident whose thread this is, or that of the run whose thread it is. */
-async function incidentHere(call: Call, all: readonly Incident[]): Promise<Incident | undefined> {
-  const card = await findThreadCard(call);
+/**
+ * Returns the incident of the current thread or of the thread's run. Falls back to the open incident of the channel's
+ * cluster.
+ */
+async function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Promise<Incident | undefined> {
+  const card = await findThreadCard(ctx);
   if (card?.subject.kind === 'incident') {
     const { incident } = card.subject;
     return all.find(({ id }) => id === incident);
@@ -167,54 +193,60 @@ async function incidentHere(call: Call, all: readonly Incident[]): Promise<Incid
     return all.find(({ runs }) => runs.includes(run));
   }
   const open = all.filter(({ state }) => state !== 'resolved');
-  const cluster = clusterOfChannel(call, visibleClusters(call.person, call.deps.clusters));
+  const cluster = findChannelCluster(ctx, visibleClusters(ctx.person, ctx.deps.clusters));
   return cluster === undefined ? undefined : open.find((each) => each.cluster === cluster.name);
 }
 
-/** The card at the root of the thread that a message came from. */
-export async function findThreadCard({ deps, address }: Pick<Call, 'deps' | 'address'>): Promise<Card | null> {
+/** Returns the card at the root of the thread that the message came from. */
+export async function findThreadCard({
+  deps,
+  address,
+}: Pick<CommandContext, 'deps' | 'address'>): Promise<Card | null> {
   const { platform, channel, thread } = address;
   return thread === null ? null : deps.store.findCardAt({ platform, channel, externalId: thread });
 }
 
-export function clusterOfChannel(
-  { address }: Pick<Call, 'address'>,
+export function findChannelCluster(
+  { address }: Pick<CommandContext, 'address'>,
   clusters: readonly ClusterConfig[],
 ): ClusterConfig | undefined {
   if (address.platform === 'console') return undefined;
   const { platform, channel } = address;
-  const here = clusters.filter((cluster) => cluster.channels[platform] === channel);
-  return here.length === 1 ? here[0] : undefined;
+  const implied = clusters.filter((cluster) => cluster.channels[platform] === channel);
+  return implied.length === 1 ? implied[0] : undefined;
 }
 
-function byPrefix(all: readonly Incident[], id: string, command: string): Result<Incident, Rendered> {
+function findByPrefix(all: readonly Incident[], id: string, command: string): Result<Incident, RenderedMessage> {
   const matching = all.filter((each) => each.id === id || each.id.startsWith(id));
   const exact = matching.find((each) => each.id === id) ?? matching[0];
   if (exact !== undefined && (matching.length === 1 || exact.id === id)) return ok(exact);
   if (exact !== undefined) {
-    const text = severalIncidentsBeginWords(id, matching);
-    return err(renderProblem({ code: 'ambiguous-incident', text, next: bare(`${command} ${exact.id}`) }));
+    const text = formatAmbiguousIncidentPrefix(id, matching);
+    return err(renderProblem({ code: 'ambiguous-incident', text, next: unprefixedCommand(`${command} ${exact.id}`) }));
   }
-  return err(unknownIncident(id, suggest(id, idsOf(all)), command));
+  return err(unknownIncidentError(id, suggest(id, listIds(all)), command));
 }
 
-function idsOf(all: readonly Incident[]): readonly string[] {
+function listIds(all: readonly Incident[]): readonly string[] {
   return all.map(({ id }) => id);
 }
 
-function unknownIncident(id: string, near: string | null, command: string): Rendered {
+function unknownIncidentError(id: string, suggestion: string | null, command: string): RenderedMessage {
   return renderProblem({
     code: 'unknown-incident',
-    text: noSuchIncidentWords(id, near),
-    next: bare(near === null ? 'incident list' : `${command} ${near}`),
+    text: formatIncidentNotFound(id, suggestion),
+    next: unprefixedCommand(suggestion === null ? 'incident list' : `${command} ${suggestion}`),
   });
 }
 
-function noneFits(all: readonly Incident[], { fits, of }: IncidentQuestion & { readonly of?: string }): Rendered {
+function noMatchingIncidentError(
+  all: readonly Incident[],
+  { fits, of }: IncidentSelector & { readonly of?: string },
+): RenderedMessage {
   const [newest] = all;
   return renderRefusal('No incident', {
     cluster: null,
-    reasons: [{ code: 'no-pending-run', text: noIncidentFitsWords(fits, newest, of) }],
-    next: newest === undefined ? lxd('incident open <cluster> <title>') : lxd('incident list'),
+    reasons: [{ code: 'no-pending-run', text: formatNoMatchingIncident(fits, newest, of) }],
+    next: newest === undefined ? lxdCommand('incident open <cluster> <title>') : lxdCommand('incident list'),
   });
 }

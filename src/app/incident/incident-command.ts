@@ -1,26 +1,26 @@
-/** `incident <act> …`: from typed words to the use case. */
+/** Dispatches the parsed arguments of the `incident` command to its use cases. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { INCIDENT_CHANGES, type IncidentChange } from '../../domain/incident/incident-machine.ts';
+import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
-import { describePerson } from '../../domain/policy/person.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
 import {
-  noteExample,
-  noteNeedsWords,
-  openNeedsClusterWords,
-  takesClusterWords,
+  formatNoteExample,
+  formatNoteRequiresText,
+  formatOpenRequiresCluster,
+  formatIncidentExpectsCluster,
 } from '../../messages/answers/incidents.ts';
-import { somethingWrongTitle } from '../../messages/incidents/opening.ts';
-import { answerProblem } from '../context/answer.ts';
+import { formatDefaultIncidentTitle } from '../../messages/incidents/opening.ts';
+import { replyWithProblem } from '../context/answer.ts';
 import { visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { chooseIncidentWithWords, clusterOfChannel, type IncidentAndWords } from './incident-choice.ts';
-import { afterLead, isIdPrefix, readName, withoutMarks, wordsBehind } from '../parser/name-word.ts';
-import { isDashAlone } from '../parser/option-word.ts';
-import { changeIncident, listIncidents, noteOn, openIncident } from './incidents.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './incident-choice.ts';
+import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterName } from '../parser/name-word.ts';
+import { isLoneDash } from '../parser/option-word.ts';
+import { changeIncident, listIncidents, addIncidentNote, openIncident } from './incidents.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-export interface IncidentLine {
+export interface IncidentArgs {
   readonly act: 'open' | 'ack' | 'mitigate' | 'resolve' | 'reopen' | 'lead' | 'note' | 'list';
   readonly incident: string | null;
   readonly cluster: ClusterConfig | null;
@@ -30,107 +30,116 @@ export interface IncidentLine {
   readonly corrects: number | null;
 }
 
-export async function handleIncident(call: Call, line: IncidentLine): Promise<void> {
-  const unused = line.act === 'open' || line.act === 'list' ? line.incident : null;
-  if (unused !== null || (line.act === 'list' && line.text !== null)) {
-    return answerProblem(call, {
+export async function handleIncident(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const unused = args.act === 'open' || args.act === 'list' ? args.incident : null;
+  if (unused !== null || (args.act === 'list' && args.text !== null)) {
+    return replyWithProblem(ctx, {
       code: 'bad-argument',
-      text: takesClusterWords(line.act, unused ?? line.text ?? ''),
-      next: bare(unused === null ? 'incident list' : `timeline ${unused}`),
+      text: formatIncidentExpectsCluster(args.act, unused ?? args.text ?? ''),
+      next: unprefixedCommand(unused === null ? 'incident list' : `timeline ${unused}`),
     });
   }
-  switch (line.act) {
+  switch (args.act) {
     case 'open':
-      return open(call, line);
+      return handleOpen(ctx, args);
     case 'list':
-      return listIncidents(call, line.cluster?.name ?? null);
+      return listIncidents(ctx, args.cluster?.name ?? null);
     case 'note':
-      return note(call, line);
+      return handleNote(ctx, args);
     case 'ack':
-      return change(call, line, (why) => ({ kind: 'acknowledge', why }));
+      return handleChange(ctx, args, (why) => ({ kind: 'acknowledge', why }));
     case 'mitigate':
-      return change(call, line, (why) => ({ kind: 'mitigate', why }));
+      return handleChange(ctx, args, (why) => ({ kind: 'mitigate', why }));
     case 'resolve':
-      return change(call, line, (summary) => ({ kind: 'resolve', summary }));
+      return handleChange(ctx, args, (summary) => ({ kind: 'resolve', summary }));
     case 'reopen':
-      return change(call, line, (why) => ({ kind: 'reopen', why }));
+      return handleChange(ctx, args, (why) => ({ kind: 'reopen', why }));
     case 'lead':
-      return change(call, line, (who) => ({ kind: 'lead', who: who ?? describePerson(call.person) }));
+      return handleChange(ctx, args, (who) => ({ kind: 'lead', who: who ?? formatPerson(ctx.person) }));
     default:
-      return assertNever(line.act);
+      return assertNever(args.act);
   }
 }
 
-async function open(call: Call, line: IncidentLine): Promise<void> {
-  const visible = visibleClusters(call.person, call.deps.clusters);
-  const named = line.cluster === null ? clusterInTitle(visible, line.text ?? '') : null;
+async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters);
+  const named = args.cluster === null ? findClusterInTitle(visible, args.text ?? '') : null;
   const cluster =
-    line.cluster ??
+    args.cluster ??
     named?.cluster ??
-    clusterOfChannel(call, visible) ??
+    findChannelCluster(ctx, visible) ??
     (visible.length === 1 ? visible[0] : undefined);
   if (cluster === undefined) {
-    return answerProblem(call, {
+    return replyWithProblem(ctx, {
       code: 'missing-argument',
-      text: openNeedsClusterWords(),
-      next: bare(`incident open ${visible[0]?.name ?? '<cluster>'} ${line.text ?? '<title>'}`),
+      text: formatOpenRequiresCluster(),
+      next: unprefixedCommand(`incident open ${visible[0]?.name ?? '<cluster>'} ${args.text ?? '<title>'}`),
     });
   }
-  const title = (named === null ? line.text : named.title) ?? somethingWrongTitle(cluster.name);
-  await openIncident(call, cluster, { title, severity: line.severity ?? 'major', origin: 'person' });
+  const title = (named === null ? args.text : named.title) ?? formatDefaultIncidentTitle(cluster.name);
+  await openIncident(ctx, cluster, { title, severity: args.severity ?? 'major', origin: 'person' });
 }
 
 /**
- * `"prod: no answer"`, `"prod is slow"` and `on prod: no answer` are about prod, wherever they are typed. What only leads to the name is
- * no part of the title; a sentence stays whole.
+ * Finds a cluster name at the start of a title, as in `prod: no answer`, `prod is slow` or `on prod: no answer`. That
+ * cluster takes precedence over the channel's. A label prefix is removed from the title, while a sentence is kept
+ * intact.
  */
-function clusterInTitle(
+function findClusterInTitle(
   clusters: readonly ClusterConfig[],
   text: string,
 ): { readonly cluster: ClusterConfig; readonly title: string | null } | null {
-  const { text: words } = afterLead(text);
+  const { text: words } = stripFillerWords(text);
   const [first = '', second = ''] = words.split(/\s+/, 2);
-  const read = readName(
+  const read = matchName(
     clusters.map(({ name }) => name),
     first,
   );
   const cluster = clusters.find(({ name }) => name === read?.name);
   if (read === null || cluster === undefined) return null;
-  const isAddress = /[:,\uff1a]/.test(first) || isDashAlone(second) || words === first;
-  return { cluster, title: isAddress ? wordsBehind(words, read.taken) : text };
+  const isLabel = /[:,\uff1a]/.test(first) || isLoneDash(second) || words === first;
+  return { cluster, title: isLabel ? getTextAfterName(words, read.consumed) : text };
 }
 
-async function change(call: Call, line: IncidentLine, make: (text: string | null) => IncidentChange): Promise<void> {
-  const { kind } = make(null);
-  const found = await find(call, line, kind === 'reopen' ? ['resolved'] : INCIDENT_CHANGES[kind]);
-  if (found !== null) await changeIncident(call, found.incident, make(found.words));
+async function handleChange(
+  ctx: CommandContext,
+  args: IncidentArgs,
+  buildChange: (text: string | null) => IncidentChange,
+): Promise<void> {
+  const { kind } = buildChange(null);
+  const found = await resolveIncident(ctx, args, kind === 'reopen' ? ['resolved'] : INCIDENT_TRANSITIONS[kind]);
+  if (found !== null) await changeIncident(ctx, found.incident, buildChange(found.freeText));
 }
 
-async function note(call: Call, line: IncidentLine): Promise<void> {
-  const found = await find(call, line, ['open', 'acknowledged', 'mitigated']);
+async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const found = await resolveIncident(ctx, args, ['open', 'acknowledged', 'mitigated']);
   if (found === null) return;
-  if (found.words === null) {
-    return answerProblem(call, {
+  if (found.freeText === null) {
+    return replyWithProblem(ctx, {
       code: 'missing-argument',
-      text: noteNeedsWords(),
-      next: bare(noteExample(found.incident.id)),
+      text: formatNoteRequiresText(),
+      next: unprefixedCommand(formatNoteExample(found.incident.id)),
     });
   }
-  await noteOn(call, found.incident, { text: found.words, agoMs: line.ago, corrects: line.corrects });
+  await addIncidentNote(ctx, found.incident, { text: found.freeText, agoMs: args.ago, corrects: args.corrects });
 }
 
-/** Null when the person was told why there is none. */
-async function find(call: Call, line: IncidentLine, fits: readonly IncidentState[]): Promise<IncidentAndWords | null> {
-  const { id, words } = line.act === 'ack' ? idAlone(line) : { id: line.incident, words: line.text };
-  const question = { id, cluster: line.cluster?.name ?? null, fits, command: `incident ${line.act}` };
-  const chosen = await chooseIncidentWithWords(call, question, words);
+/** Returns null after replying with the reason why no incident could be selected. */
+async function resolveIncident(
+  ctx: CommandContext,
+  args: IncidentArgs,
+  fits: readonly IncidentState[],
+): Promise<IncidentAndText | null> {
+  const { id, words } = args.act === 'ack' ? parseLoneId(args) : { id: args.incident, words: args.text };
+  const selector = { id, cluster: args.cluster?.name ?? null, fits, command: `incident ${args.act}` };
+  const chosen = await chooseIncidentWithText(ctx, selector, words);
   if (chosen.ok) return chosen.value;
-  await call.tell(chosen.error);
+  await ctx.replyPrivately(chosen.error);
   return null;
 }
 
-/** Where no words are needed, one word alone can also be the beginning of an id without a digit. */
-function idAlone({ incident, text }: IncidentLine): { readonly id: string | null; readonly words: string | null } {
-  const word = withoutMarks(text ?? '').toLowerCase();
+/** For actions that need no text, treats a single word as an ID prefix even if it has no digit. */
+function parseLoneId({ incident, text }: IncidentArgs): { readonly id: string | null; readonly words: string | null } {
+  const word = trimPunctuation(text ?? '').toLowerCase();
   return incident === null && isIdPrefix('incident', word) ? { id: word, words: null } : { id: incident, words: text };
 }

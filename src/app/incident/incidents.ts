@@ -1,6 +1,6 @@
 /**
- * `incident`: opened, taken, closed and annotated by people. Each change is one commit of the store; the card in the channel is
- * edited by the outbox, and the person gets a short answer of their own.
+ * Opens, changes, annotates and lists incidents on behalf of users. Each change is one store transaction. The outbox
+ * updates the incident card, and the user gets a short private reply.
  */
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
@@ -13,134 +13,141 @@ import {
   type IncidentOrigin,
   type IncidentSeverity,
 } from '../../domain/incident/incident.ts';
-import type { Because } from '../../domain/incident/lead-up.ts';
-import { describePerson } from '../../domain/policy/person.ts';
+import type { IncidentCause } from '../../domain/incident/lead-up.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { OpenIncident } from '../../ports/store.ts';
+import type { OpenIncidentRequest } from '../../ports/store.ts';
 import {
-  incidentChangedWords,
-  noEntryWords,
-  notedWords,
-  nothingNotedTitle,
-  notNowWords,
-  openedWords,
-  otherIncidentOpenWords,
+  formatIncidentChanged,
+  formatEntryNotFound,
+  formatNoteAdded,
+  formatNoteNotAddedTitle,
+  formatInvalidIncidentTransition,
+  formatIncidentOpened,
+  formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
 import { announceEntry } from '../context/milestones.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import { refusedRole, visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import { findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/clusters.ts';
-import { findPlaceWords } from '../context/card-place.ts';
-import { placesOf } from '../context/places.ts';
-import { lxd, bare } from '../../domain/common/rich-text.ts';
+import { findCardLink } from '../context/card-place.ts';
+import { listCardAddresses } from '../context/places.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import { titleOf } from '../../messages/findings/index.ts';
-import { askedForTitle } from '../../messages/incidents/opening.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatRecoveryIncidentTitle } from '../../messages/incidents/opening.ts';
 
-const MOST_LISTED = 50;
-const LONGEST_TITLE = 200;
+const MAX_LISTED = 50;
+const MAX_TITLE_LENGTH = 200;
 
-export interface Opening {
+export interface IncidentDetails {
   readonly title: string;
   readonly severity: IncidentSeverity;
   readonly origin: IncidentOrigin;
-  /** What it is opened for; absent where a person says so. */
-  readonly because?: Because;
+  /** The findings that caused the incident. Absent if a user opened it manually. */
+  readonly because?: IncidentCause;
 }
 
-/** What the store needs to open one from here, or to join the one that is open. */
-export function openingHere(
-  call: Call,
+/** Builds the store request that opens an incident, or joins the cluster's open one. */
+export function buildOpenIncidentRequest(
+  ctx: CommandContext,
   cluster: ClusterConfig,
-  { title, severity, origin, because }: Opening,
-): OpenIncident {
-  const { deps } = call;
-  const [first, ...others] = placesOf(call, cluster);
+  { title, severity, origin, because }: IncidentDetails,
+): OpenIncidentRequest {
+  const { deps } = ctx;
+  const [first, ...others] = listCardAddresses(ctx, cluster);
   const { platform, channel, thread } = first;
   return {
     incident: {
       id: requireIncidentId(deps.ids.incidentId()),
       cluster: cluster.name,
-      title: cut(title, LONGEST_TITLE),
+      title: truncate(title, MAX_TITLE_LENGTH),
       severity,
       origin,
       place: { platform, channel, thread },
-      opened: { at: deps.clock.nowMs(), by: describePerson(call.person) },
+      opened: { at: deps.clock.nowMs(), by: formatPerson(ctx.person) },
     },
     graceMs: REOPEN_GRACE_MS,
     ...(because === undefined ? {} : { because }),
     card: { id: deps.ids.messageId(), address: { ...first, user: null } },
-    mirrors: others.map((place) => ({ id: deps.ids.messageId(), address: place })),
+    mirrors: others.map((location) => ({ id: deps.ids.messageId(), address: location })),
   };
 }
 
-export async function openIncident(call: Call, cluster: ClusterConfig, opening: Opening): Promise<void> {
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, notDone('open-incident', cluster.name), role);
-  const opened = await call.deps.store.openIncident(openingHere(call, cluster, opening));
-  call.deps.outbox.kick();
+export async function openIncident(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  details: IncidentDetails,
+): Promise<void> {
+  const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
+  const opened = await ctx.deps.store.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
+  ctx.deps.outbox.kick();
   const { id } = opened.incident;
-  // Cards show a title on one line; what it leaves out is on record.
-  if (opening.title.length > LONGEST_TITLE) {
-    await noteOn(call, opened.incident, { text: opening.title, agoMs: null, corrects: null });
+  // The title is truncated to fit on one line of a card, so record the full text as a note.
+  if (details.title.length > MAX_TITLE_LENGTH) {
+    await addIncidentNote(ctx, opened.incident, { text: details.title, agoMs: null, corrects: null });
   }
-  const place = await findPlaceWords(call, { kind: 'incident', incident: id });
-  await answer(call, openedWords(opened.kind, opened.incident), opened.incident, place ?? []);
+  const location = await findCardLink(ctx, { kind: 'incident', incident: id });
+  await replyWithIncident(ctx, formatIncidentOpened(opened.kind, opened.incident), opened.incident, location ?? []);
 }
 
-export async function changeIncident(call: Call, incident: Incident, change: IncidentChange): Promise<void> {
-  const role = refusedRole(call.person, 'operate', requireCluster(call.deps, incident.cluster));
-  if (role !== null) return refuse(call, notDone('change', incident.id), role);
-  const moment = { at: call.deps.clock.nowMs(), by: describePerson(call.person) };
-  const changed = await call.deps.store.changeIncident({ incident: incident.id, change, moment });
+export async function changeIncident(ctx: CommandContext, incident: Incident, change: IncidentChange): Promise<void> {
+  const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(ctx.deps, incident.cluster));
+  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
+  const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
+  const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, moment });
   if (changed.kind === 'changed') {
-    call.deps.outbox.kick();
-    await answer(call, incidentChangedWords(incident.id, change.kind), changed.incident);
+    ctx.deps.outbox.kick();
+    await replyWithIncident(ctx, formatIncidentChanged(incident.id, change.kind), changed.incident);
     return;
   }
   const now = changed.incident;
-  const text = changed.kind === 'held' ? otherIncidentOpenWords(now.cluster, changed.holder.id) : notNowWords(now);
-  await refuse(call, notDone('change', now.id), {
+  const text =
+    changed.kind === 'held'
+      ? formatOtherIncidentOpen(now.cluster, changed.holder.id)
+      : formatInvalidIncidentTransition(now);
+  await refuse(ctx, formatRefusedActionTitle('change', now.id), {
     cluster: now.cluster,
     reasons: [{ code: 'already-decided', text }],
-    next: lxd(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
+    next: lxdCommand(`timeline ${changed.kind === 'held' ? changed.holder.id : now.id}`),
   });
 }
 
-export interface Note {
+export interface IncidentNote {
   readonly text: string;
-  /** How long ago it happened, ms. */
+  /** How long ago the event happened, in ms. */
   readonly agoMs: number | null;
-  /** Sequence of the entry that it corrects. */
+  /** Sequence number of the entry that this note corrects. */
   readonly corrects: number | null;
 }
 
-export async function noteOn(call: Call, incident: Incident, note: Note): Promise<void> {
-  const { deps } = call;
-  const role = refusedRole(call.person, 'operate', requireCluster(deps, incident.cluster));
-  if (role !== null) return refuse(call, nothingNotedTitle(), role);
+export async function addIncidentNote(ctx: CommandContext, incident: Incident, note: IncidentNote): Promise<void> {
+  const { deps } = ctx;
+  const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(deps, incident.cluster));
+  if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
   const corrected = note.corrects === null ? null : await deps.store.findTimelineEntry(note.corrects);
-  if (note.corrects !== null && (corrected === null || !(await isOf(call, incident, corrected)))) {
-    return answerProblem(call, {
+  if (note.corrects !== null && (corrected === null || !(await belongsToIncident(ctx, incident, corrected)))) {
+    return replyWithProblem(ctx, {
       code: 'bad-argument',
-      text: noEntryWords(incident.id, note.corrects),
-      next: bare(`timeline ${incident.id}`),
+      text: formatEntryNotFound(incident.id, note.corrects),
+      next: unprefixedCommand(`timeline ${incident.id}`),
     });
   }
   const now = deps.clock.nowMs();
   const [entry] = await deps.store.appendTimeline(
     [
       {
-        // A correction stands where the corrected entry stands, unless it says another time.
+        // A correction takes the timestamp of the corrected entry, unless `--ago` is given.
         happenedAt: note.agoMs === null ? (corrected?.happenedAt ?? now) : now - note.agoMs,
         kind: 'note',
         cluster: incident.cluster,
         run: null,
         incident: incident.id,
         member: corrected?.member ?? null,
-        actor: describePerson(call.person),
+        actor: formatPerson(ctx.person),
         text: note.text,
         evidence: null,
         ...(note.corrects === null ? {} : { corrects: note.corrects }),
@@ -148,47 +155,56 @@ export async function noteOn(call: Call, incident: Incident, note: Note): Promis
     ],
     now,
   );
-  await confirmNote(call, incident, entry);
+  await confirmNote(ctx, incident, entry);
 }
 
-/** Also what led to it is of its timeline. */
-async function isOf({ deps }: Call, { id }: Incident, { sequence, incident }: TimelineEntry): Promise<boolean> {
+/** Whether the entry is in the incident's timeline, which includes the entries that led up to the incident. */
+async function belongsToIncident(
+  { deps }: CommandContext,
+  { id }: Incident,
+  { sequence, incident }: TimelineEntry,
+): Promise<boolean> {
   if (incident === id) return true;
   return (await deps.store.listTimeline({ incident: id })).some((entry) => entry.sequence === sequence);
 }
 
-async function confirmNote(call: Call, incident: Incident, entry: TimelineEntry | undefined): Promise<void> {
-  if (entry !== undefined) await announceEntry(call.deps, { kind: 'incident', incident: incident.id }, entry);
-  call.deps.outbox.kick();
-  await answer(call, notedWords(incident.id, entry?.sequence ?? null), incident);
+async function confirmNote(ctx: CommandContext, incident: Incident, entry: TimelineEntry | undefined): Promise<void> {
+  if (entry !== undefined) await announceEntry(ctx.deps, { kind: 'incident', incident: incident.id }, entry);
+  ctx.deps.outbox.kick();
+  await replyWithIncident(ctx, formatNoteAdded(incident.id, entry?.sequence ?? null), incident);
 }
 
-export async function listIncidents(call: Call, cluster: string | null): Promise<void> {
-  const visible = visibleClusters(call.person, call.deps.clusters).filter(
+export async function listIncidents(ctx: CommandContext, cluster: string | null): Promise<void> {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).filter(
     (each) => cluster === null || each.name === cluster,
   );
   const names = new Set(visible.map(({ name }) => name));
-  const all = await call.deps.store.listIncidents({});
-  const shown = all.filter((each) => names.has(each.cluster)).slice(0, MOST_LISTED);
-  await call.post({ message: incidentsMessage(shown, visible[0]?.name ?? null), data: incidentsData(shown) });
+  const all = await ctx.deps.store.listIncidents({});
+  const shown = all.filter((each) => names.has(each.cluster)).slice(0, MAX_LISTED);
+  await ctx.post({ message: incidentsMessage(shown, visible[0]?.name ?? null), data: incidentsData(shown) });
 }
 
-async function answer(call: Call, words: string, incident: Incident, place: readonly Part[] = []): Promise<void> {
-  await call.tell({ message: incidentAnswer(words, incident, place), data: incidentData(incident) });
+async function replyWithIncident(
+  ctx: CommandContext,
+  summary: string,
+  incident: Incident,
+  location: readonly Part[] = [],
+): Promise<void> {
+  await ctx.replyPrivately({ message: incidentAnswer(summary, incident, location), data: incidentData(incident) });
 }
 
-function cut(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+function truncate(text: string, maxLength: number): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 }
 
-/** As bad as the worst that was found, and called by it. */
-export function openingFor({ findings }: Diagnosis): Opening {
+/** Derives the incident's title and severity from the most severe finding. */
+export function buildIncidentDetails({ findings }: Diagnosis): IncidentDetails {
   const [worst] = findings;
   const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
   const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
   const because = { findings: causes.map(({ kind }) => kind), since: null };
   return {
-    title: worst === undefined ? askedForTitle() : titleOf(worst),
+    title: worst === undefined ? formatRecoveryIncidentTitle() : formatFindingTitle(worst),
     severity,
     origin: 'recover',
     because,

@@ -1,101 +1,114 @@
 /**
- * "Add to LXD timeline": a message that somebody wrote in a chat becomes an entry, with its author, its time and where it stands.
- * Owns how the cluster is found that it belongs to.
+ * The "Add to LXD timeline" action, which saves a chat message as a timeline entry with its author, time and permalink,
+ * and determines which cluster it belongs to.
  */
 import { message, nextCommand, text } from '../../chat/build.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
-import { describePerson } from '../../domain/policy/person.ts';
-import { notedWords, nothingNotedTitle } from '../../messages/answers/incidents.ts';
-import { addedMessageWords, moreCharactersWords, noClusterForIt, noWordsInIt } from '../../messages/answers/notes.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import { refusedRole, visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { clusterOfChannel, findThreadCard } from './incident-choice.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
+import { formatNoteAdded, formatNoteNotAddedTitle } from '../../messages/answers/incidents.ts';
+import {
+  formatMessageAdded,
+  formatTruncationSuffix,
+  formatMessageClusterUnknown,
+  formatMessageHasNoText,
+} from '../../messages/answers/notes.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import { findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { findChannelCluster, findThreadCard } from './incident-choice.ts';
 
-/** Somebody's message in a chat, handed over to be kept in the timeline. All of it is hostile text. */
-export interface ForeignNote {
+/** A chat message to save in the timeline. All fields are untrusted input. */
+export interface ChatNote {
   readonly text: string;
   readonly author: string;
-  /** Null where the platform gives none. */
+  /** Null if the platform provides no permalink. */
   readonly permalink: string | null;
-  /** When it was written, ms UTC. */
+  /** When the message was written, in ms since the epoch. */
   readonly writtenAt: number;
-  /** Its own id: a card of ours that stands in a channel belongs to its incident or run without a thread. */
+  /** The message's ID. If the message is one of Lockstep's top-level cards, the ID identifies its incident or run. */
   readonly messageId?: string;
 }
 
-/** Far above what people write in a chat; an attached log is named, not quoted. */
-const MOST_EVIDENCE = 8_000;
-const MOST_NAME = 100;
-const MOST_LINK = 500;
+/**
+ * Maximum length of the saved text. It is far above a normal chat message, and attached logs are only listed by name.
+ */
+const MAX_TEXT_LENGTH = 8_000;
+const MAX_AUTHOR_LENGTH = 100;
+const MAX_LINK_LENGTH = 500;
 
-export async function addForeignNote(call: Call, note: ForeignNote): Promise<void> {
+export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<void> {
   if (note.text.trim() === '') {
-    return answerProblem(call, { code: 'bad-argument', ...noWordsInIt() });
+    return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageHasNoText() });
   }
-  const place = await findPlace(call, note.messageId ?? null);
-  if (place === null) {
-    return answerProblem(call, { code: 'bad-argument', ...noClusterForIt() });
+  const target = await findNoteTarget(ctx, note.messageId ?? null);
+  if (target === null) {
+    return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageClusterUnknown() });
   }
-  const role = refusedRole(call.person, 'operate', place.cluster);
-  if (role !== null) return refuse(call, nothingNotedTitle(), role);
-  const { deps } = call;
-  const author = note.author.slice(0, MOST_NAME);
+  const refusal = findRoleRefusal(ctx.person, 'operate', target.cluster);
+  if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
+  const { deps } = ctx;
+  const author = note.author.slice(0, MAX_AUTHOR_LENGTH);
   const [entry] = await deps.store.appendTimeline(
     [
       {
         happenedAt: note.writtenAt,
         kind: 'note',
-        cluster: place.cluster.name,
-        run: place.run,
-        incident: place.incident,
+        cluster: target.cluster.name,
+        run: target.run,
+        incident: target.incident,
         member: null,
-        actor: describePerson(call.person),
-        text: addedMessageWords(author),
-        evidence: cut(note.text),
+        actor: formatPerson(ctx.person),
+        text: formatMessageAdded(author),
+        evidence: truncateNote(note.text),
         author,
-        ...(note.permalink === null ? {} : { link: note.permalink.slice(0, MOST_LINK) }),
+        ...(note.permalink === null ? {} : { link: note.permalink.slice(0, MAX_LINK_LENGTH) }),
       },
     ],
     deps.clock.nowMs(),
   );
-  const about = place.incident ?? place.run ?? place.cluster.name;
-  const words = notedWords(about, entry?.sequence ?? null);
-  await call.tell({ message: message(words, 'neutral', [text(words), nextCommand(`timeline ${about}`)]), data: null });
+  const about = target.incident ?? target.run ?? target.cluster.name;
+  const content = formatNoteAdded(about, entry?.sequence ?? null);
+  await ctx.replyPrivately({
+    message: message(content, 'neutral', [text(content), nextCommand(`timeline ${about}`)]),
+    data: null,
+  });
 }
 
-/** What is left out is said: the whole stands behind the link. */
-function cut(words: string): string {
-  if (words.length <= MOST_EVIDENCE) return words;
-  return `${words.slice(0, MOST_EVIDENCE).toWellFormed()}${moreCharactersWords(words.length - MOST_EVIDENCE)}`;
+/** Truncates long text and appends the number of omitted characters. The permalink leads to the full message. */
+function truncateNote(content: string): string {
+  if (content.length <= MAX_TEXT_LENGTH) return content;
+  return `${content.slice(0, MAX_TEXT_LENGTH).toWellFormed()}${formatTruncationSuffix(content.length - MAX_TEXT_LENGTH)}`;
 }
 
-interface Place {
+interface NoteTarget {
   readonly cluster: ClusterConfig;
   readonly run: RunId | null;
-  /** Null: the store links it to the run's, or to the cluster's open one. */
+  /** If null, the store links the entry to the run's incident or to the cluster's open incident. */
   readonly incident: IncidentId | null;
 }
 
-/** The incident or the run whose thread it stands in, else the cluster of that channel, else the only one. */
-async function findPlace(call: Call, messageId: string | null): Promise<Place | null> {
-  const clusters = visibleClusters(call.person, call.deps.clusters);
-  const thread = call.address.thread ?? messageId;
-  const card = await findThreadCard({ deps: call.deps, address: { ...call.address, thread } });
+/**
+ * Finds what the message belongs to: the incident or run of its thread, otherwise the channel's cluster, otherwise the
+ * only visible cluster.
+ */
+async function findNoteTarget(ctx: CommandContext, messageId: string | null): Promise<NoteTarget | null> {
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
+  const thread = ctx.address.thread ?? messageId;
+  const card = await findThreadCard({ deps: ctx.deps, address: { ...ctx.address, thread } });
   const subject = card?.subject ?? null;
   if (subject?.kind === 'incident') {
-    const incident = await call.deps.store.findIncident(subject.incident);
+    const incident = await ctx.deps.store.findIncident(subject.incident);
     const cluster = clusters.find(({ name }) => name === incident?.cluster);
     return cluster === undefined ? null : { cluster, run: null, incident: subject.incident };
   }
   if (subject?.kind === 'run') {
-    const run = await call.deps.store.findRun(subject.run);
+    const run = await ctx.deps.store.findRun(subject.run);
     const cluster = clusters.find(({ name }) => name === run?.cluster);
     return cluster === undefined ? null : { cluster, run: subject.run, incident: run?.incident ?? null };
   }
-  const cluster = clusterOfChannel(call, clusters) ?? (clusters.length === 1 ? clusters[0] : undefined);
+  const cluster = findChannelCluster(ctx, clusters) ?? (clusters.length === 1 ? clusters[0] : undefined);
   if (cluster === undefined) return null;
-  const open = await call.deps.store.findOpenIncident(cluster.name);
+  const open = await ctx.deps.store.findOpenIncident(cluster.name);
   return { cluster, run: null, incident: open?.id ?? null };
 }

@@ -1,24 +1,34 @@
 /**
- * What a sub-command is: its name, its parameters and their types, who may use it, and its handler, defined once. The parser,
- * the help, "did you mean" and TAB completion read these definitions. Holds no command and no state.
+ * Defines the shape of a subcommand: its name, typed parameters, required role, examples and handler. The parser, help,
+ * "did you mean" suggestions and tab completion all read these definitions. Examples call their cluster `prod`, which
+ * `adaptExample` replaces with a configured name.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { PolicyAction } from '../../domain/policy/policy.ts';
-import type { Call } from '../context/command-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 
-/** What a parameter accepts. The parser checks the form; whether a run or a cluster exists is the parser's or the handler's question. */
+/**
+ * The type of a parameter. The parser checks the syntax and that a cluster exists. The handler checks that a run or
+ * incident exists.
+ */
 export type ParamType =
   | { readonly kind: 'cluster' }
-  /** A run id or the beginning of one. */
+  /** A run ID or ID prefix. */
   | { readonly kind: 'run' }
-  /** An incident id or the beginning of one. */
+  /** An incident ID or ID prefix. */
   | { readonly kind: 'incident' }
   | { readonly kind: 'command' }
   | { readonly kind: 'text'; readonly placeholder: string }
   | { readonly kind: 'int'; readonly min: number; readonly max: number }
-  /** `90s`, `15m`, `2h`, `7 days`; the value is in ms. `orSince`: also a moment that is over, as the time since then. */
+  /**
+   * A duration such as `90s`, `15m`, `2h` or `7 days`, parsed to ms. With `orSince`, a past timestamp is also accepted
+   * and converted to the time elapsed since then.
+   */
   | { readonly kind: 'duration'; readonly orSince?: true }
-  /** `tue 02:00`, `tomorrow 04:00`, `in 2h`, or one of these words; the value is the text. */
+  /**
+   * A time such as `tue 02:00`, `tomorrow 04:00` or `in 2h`, or one of the keywords in `or`. The value is the validated
+   * text.
+   */
   | { readonly kind: 'moment'; readonly or: readonly string[] }
   | { readonly kind: 'enum'; readonly values: readonly string[] }
   | { readonly kind: 'flag' };
@@ -28,7 +38,10 @@ export interface Param<T extends ParamType = ParamType, R extends boolean = bool
   readonly type: T;
   readonly required: R;
   readonly help: string;
-  /** In a typed line it is there only when another parameter has one of these values: `list` has a cluster, `note` has words. */
+  /**
+   * In a typed command, the parameter applies only if parameter `with` has one of the values in `of`. For example,
+   * `incident list` takes a cluster, but `incident note` does not.
+   */
   readonly only?: { readonly with: string; readonly of: readonly string[] };
 }
 
@@ -42,7 +55,7 @@ type RawValue<T extends ParamType> = T extends { kind: 'int' | 'duration' }
       ? V
       : string;
 
-/** Values as the handler gets them: null for what was not given, false for a flag that was not. */
+/** The values that the handler receives. An omitted parameter is null, and an omitted flag is false. */
 type Values<P extends Params> = {
   readonly [K in keyof P]: P[K] extends Param<infer T, infer R>
     ? T extends { kind: 'flag' }
@@ -58,29 +71,32 @@ export type Value = string | number | boolean | null;
 export interface Definition<P extends Params> {
   readonly name: string;
   readonly summary: string;
-  /** Arguments in their order, then options. */
+  /** Positional arguments in order, followed by options. */
   readonly params: P;
-  /** The role that it takes on the cluster that it is about; null for anyone. */
+  /** The role required on the target cluster, or null if anyone may use the command. */
   readonly role: Exclude<PolicyAction, 'break-glass'> | null;
   readonly examples: readonly string[];
-  /** What people type who do not know its name; buttons say some of it. Only ever suggests the command. */
-  readonly meantBy?: readonly string[];
-  /** Whether the command, with these values, decides something. Then it is refused if it is typed as a question. */
-  readonly decides?: (values: Readonly<Record<string, Value>>) => boolean;
-  /** Parameters that a platform asks for in a form when the command is typed with nothing behind it. */
+  /**
+   * Words that users may type instead of the command's name, including some button labels. They only trigger a
+   * suggestion and never run the command.
+   */
+  readonly suggestFor?: readonly string[];
+  /** Whether the command makes a decision with these values. If so, it is rejected when typed as a question. */
+  readonly isDecision?: (values: Readonly<Record<string, Value>>) => boolean;
+  /** Parameters that a platform requests in a form when the command is typed without arguments. */
   readonly form?: readonly (keyof P & string)[];
-  readonly handle: (call: Call, values: Values<P>) => Promise<void>;
+  readonly handle: (ctx: CommandContext, values: Values<P>) => Promise<void>;
 }
 
-/** A definition whose parameter types are forgotten, as the registry keeps it. */
+/** A definition with its parameter types erased, as stored in the registry. */
 export interface Command extends Omit<Definition<Params>, 'handle'> {
-  readonly run: (call: Call, values: Readonly<Record<string, Value>>) => Promise<void>;
+  readonly run: (ctx: CommandContext, values: Readonly<Record<string, Value>>) => Promise<void>;
 }
 
 export function defineCommand<const P extends Params>(definition: Definition<P>): Command {
   const { handle, ...rest } = definition;
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parser filled the values in by these very definitions
-  return { ...rest, run: (call, values) => handle(call, values as Values<P>) };
+  return { ...rest, run: (ctx, values) => handle(ctx, values as Values<P>) };
 }
 
 export function argument<const T extends ParamType>(type: T, help: string, only?: Param['only']): Param<T, false> {
@@ -91,7 +107,7 @@ export function requiredArgument<const T extends ParamType>(type: T, help: strin
   return { place: 'argument', type, required: true, help };
 }
 
-/** Everything that is left of the line, as one text. Last of the arguments. */
+/** Defines a parameter that takes the rest of the line as free text. It must be the last argument. */
 export function restOfLine(placeholder: string, help: string): Param<{ kind: 'text'; placeholder: string }, false> {
   return { place: 'rest', type: { kind: 'text', placeholder }, required: false, help };
 }
@@ -108,26 +124,26 @@ export function findCommand(commands: readonly Command[], name: string): Command
   return commands.find((command) => command.name === name);
 }
 
-/** `recover <cluster> [--strategy sql-live|…] [--dry-run]` */
-export function usageOf(command: Command): string {
-  return [command.name, ...Object.entries(command.params).map(([name, param]) => describeParam(name, param))].join(' ');
+/** Formats the usage line, such as `recover <cluster> [--strategy sql-live|…] [--dry-run]`. */
+export function formatCommandUsage(command: Command): string {
+  return [command.name, ...Object.entries(command.params).map(([name, param]) => formatParam(name, param))].join(' ');
 }
 
-export function describeParam(name: string, param: Param): string {
-  const text = param.place === 'option' ? describeOption(name, param) : describeArgument(name, param);
+export function formatParam(name: string, param: Param): string {
+  const text = param.place === 'option' ? formatOption(name, param) : formatArgument(name, param);
   return param.required ? text : `[${text}]`;
 }
 
-function describeOption(name: string, param: Param): string {
-  return param.type.kind === 'flag' ? `--${name}` : `--${name} ${placeholderOf(name, param.type)}`;
+function formatOption(name: string, param: Param): string {
+  return param.type.kind === 'flag' ? `--${name}` : `--${name} ${formatPlaceholder(name, param.type)}`;
 }
 
-function describeArgument(name: string, param: Param): string {
+function formatArgument(name: string, param: Param): string {
   const inner = param.type.kind === 'enum' ? param.type.values.join('|') : name;
   return param.required ? `<${inner}>` : inner;
 }
 
-function placeholderOf(name: string, type: ParamType): string {
+function formatPlaceholder(name: string, type: ParamType): string {
   switch (type.kind) {
     case 'enum':
       return type.values.join('|');

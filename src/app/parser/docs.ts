@@ -1,17 +1,17 @@
-/** Definitions of commands → what the help says of them. */
+/** Converts command definitions to help entries. */
 import type { CommandDoc } from '../../chat/views/help.ts';
-import { describeParam, usageOf, type Command } from './command-definition.ts';
+import { formatParam, formatCommandUsage, type Command } from './command-definition.ts';
 
-const WHO = { view: 'viewer', operate: 'operator', approve: 'approver' } as const;
+const ROLE_LABELS = { view: 'viewer', operate: 'operator', approve: 'approver' } as const;
 
-export function documentCommands(commands: readonly Command[]): readonly CommandDoc[] {
+export function buildCommandDocs(commands: readonly Command[]): readonly CommandDoc[] {
   return commands.map((command) => ({
     name: command.name,
-    usage: usageOf(command),
+    usage: formatCommandUsage(command),
     summary: command.summary,
-    who: command.role === null ? 'anyone' : WHO[command.role],
+    who: command.role === null ? 'anyone' : ROLE_LABELS[command.role],
     params: Object.entries(command.params).map(([name, param]) => ({
-      shown: describeParam(name, param),
+      shown: formatParam(name, param),
       help: param.help,
     })),
     examples: command.examples,

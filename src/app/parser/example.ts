@@ -1,9 +1,6 @@
-/**
- * Examples of commands with a cluster that is really there, so that what is offered can be typed as it stands. The definitions
- * call theirs `prod`. Pure.
- */
-const WRITTEN = /\bprod\b/g;
+/** Replaces `prod` in an example with a configured cluster, so that the example can be run as shown. */
+const EXAMPLE_CLUSTER = /\bprod\b/g;
 
-export function exampleFor(example: string, cluster: string | null): string {
-  return cluster === null ? example : example.replace(WRITTEN, () => cluster);
+export function adaptExample(example: string, cluster: string | null): string {
+  return cluster === null ? example : example.replace(EXAMPLE_CLUSTER, () => cluster);
 }

@@ -1,29 +1,32 @@
 /**
- * Free text out of a line, character for character: quotation marks, line breaks, columns, every script. Only what was read as an
- * option is taken out of it, and the characters that would show the rest in another order. One quotation is its inside. Pure.
+ * Extracts free text from a command line verbatim, preserving quotes, line breaks and spacing. Only options and
+ * bidirectional override characters are removed. If the text is a single quoted token, its quotes are stripped.
  */
-import type { Word } from './tokenize.ts';
+import type { Token } from './tokenize.ts';
 
-/** Overrides of the writing direction: nobody types them. */
-const REORDERING = /[\u202a-\u202e]/g;
+/**
+ * Bidirectional embedding and override characters, which would reorder the displayed text and are never typed on
+ * purpose.
+ */
+const BIDI_OVERRIDES = /[\u202a-\u202e]/g;
 
-export function withoutReordering(text: string): string {
-  return text.replace(REORDERING, '');
+export function stripBidiOverrides(text: string): string {
+  return text.replace(BIDI_OVERRIDES, '');
 }
 
-/** `words` in their order, out of `line`; null where there are none. */
-export function freeText(line: string, words: readonly Word[]): string | null {
-  const [first, ...others] = words;
+/** Returns the text that `tokens` cover in `line`, or null if there are no tokens. */
+export function extractFreeText(line: string, tokens: readonly Token[]): string | null {
+  const [first, ...others] = tokens;
   if (first === undefined) return null;
-  if (others.length === 0 && first.quoted) return withoutReordering(first.text);
+  if (others.length === 0 && first.quoted) return stripBidiOverrides(first.text);
   let text = line.slice(first.start, first.end);
-  let before = first;
-  for (const word of others) {
-    const between = line.slice(before.end, word.start);
-    // An option stood there.
+  let previous = first;
+  for (const token of others) {
+    const between = line.slice(previous.end, token.start);
+    // Anything but whitespace between two tokens was an option, so drop it.
     text += between.trim() === '' ? between : (/^\s+/.exec(between)?.[0] ?? ' ');
-    text += line.slice(word.start, word.end);
-    before = word;
+    text += line.slice(token.start, token.end);
+    previous = token;
   }
-  return withoutReordering(text);
+  return stripBidiOverrides(text);
 }

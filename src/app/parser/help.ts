@@ -1,17 +1,20 @@
-/** `help`: the list of commands, or one in full. */
+/**
+ * Builds help entries from the command definitions, and implements `help`, which lists all commands or shows one in
+ * detail.
+ */
 import { commandHelpMessage, helpData, helpMessage } from '../../chat/views/help.ts';
 import { visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { exampleFor } from './example.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { adaptExample } from './example.ts';
 
-export async function help(call: Call, name: string | null): Promise<void> {
-  const { docs, helpNotes } = call.deps;
+export async function help(ctx: CommandContext, name: string | null): Promise<void> {
+  const { docs, helpNotes } = ctx.deps;
   const doc = docs.find((each) => each.name === name);
   if (doc === undefined) {
-    await call.post({ message: helpMessage(docs, helpNotes), data: helpData(docs) });
+    await ctx.post({ message: helpMessage(docs, helpNotes), data: helpData(docs) });
     return;
   }
-  const cluster = visibleClusters(call.person, call.deps.clusters)[0]?.name ?? null;
-  const examples = doc.examples.map((example) => exampleFor(example, cluster));
-  await call.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });
+  const cluster = visibleClusters(ctx.person, ctx.deps.clusters)[0]?.name ?? null;
+  const examples = doc.examples.map((example) => adaptExample(example, cluster));
+  await ctx.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });
 }

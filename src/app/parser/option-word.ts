@@ -1,42 +1,45 @@
 /**
- * Options as people type them: one or two dashes of any kind before the name, since phones, chats and word processors make other
- * dashes of two hyphens. Before anything that is no option's name a dash is text. Pure.
+ * Recognizes option tokens. Any kind of dash is accepted before the name, because phones, chat clients and word
+ * processors replace two hyphens with other dashes. A dash that is not followed by an option name is ordinary text.
  */
-import type { Word } from './tokenize.ts';
+import type { Token } from './tokenize.ts';
 
-/** Hyphens, dashes and minus signs, full-width ones included. */
+/** Hyphens, dashes and minus signs, including full-width forms. */
 const DASH = String.raw`[-\u2010-\u2015\u2212\ufe58\ufe63\uff0d]`;
 const OPTION = new RegExp(String.raw`^(${DASH}{1,3})([A-Za-z_](?:[\w]|${DASH})*)(?:(=|:)([\s\S]*))?$`);
 
-export interface OptionWord {
+export interface OptionToken {
   readonly name: string;
-  /** What stands behind `=` or `:`, or null. */
+  /** The value after `=` or `:`, or null if there is none. */
   readonly value: string | null;
 }
 
-/** The option among these names that a word is, or null. What was quoted is none. */
-export function findOption(names: readonly string[], word: Pick<Word, 'text' | 'quoted'>): OptionWord | null {
-  const option = word.quoted ? null : readOptionWord(word.text);
+/** Returns the option if the token is one of `names`, otherwise null. A quoted token is never an option. */
+export function findOption(names: readonly string[], token: Pick<Token, 'text' | 'quoted'>): OptionToken | null {
+  const option = token.quoted ? null : parseOptionToken(token.text);
   const name = option === null ? undefined : names.find((each) => each === option.name);
   return option === null || name === undefined ? null : { ...option, name };
 }
 
-/** Whatever looks like an option, known or not. */
-export function readOptionWord(word: string): OptionWord | null {
-  const [, , name, sign, value = ''] = OPTION.exec(word) ?? [];
+/** Parses any token that looks like an option, whether or not the option exists. */
+export function parseOptionToken(token: string): OptionToken | null {
+  const [, , name, separator, value = ''] = OPTION.exec(token) ?? [];
   if (name === undefined) return null;
-  // Behind `--severity:` the value is the next word.
-  const hasValue = sign === '=' || value !== '';
-  return { name: withPlainDashes(name).toLowerCase(), value: hasValue && sign !== undefined ? value : null };
+  // With a trailing colon, as in `--severity:`, the value is the next token.
+  const hasValue = separator === '=' || value !== '';
+  return { name: normalizeDashes(name).toLowerCase(), value: hasValue && separator !== undefined ? value : null };
 }
 
 const DASHES = new RegExp(`${DASH}|_`, 'g');
 
-/** `patch‑in‑place`, as it is copied from a card or a page, is `patch-in-place`. */
-export function withPlainDashes(text: string): string {
+/**
+ * Replaces underscores and typographic dashes with hyphens, so that `patch‑in‑place` copied from a card or web page
+ * becomes `patch-in-place`.
+ */
+export function normalizeDashes(text: string): string {
   return text.replace(DASHES, '-');
 }
 
-export function isDashAlone(word: string): boolean {
-  return new RegExp(`^${DASH}{1,2}$`).test(word);
+export function isLoneDash(token: string): boolean {
+  return new RegExp(`^${DASH}{1,2}$`).test(token);
 }

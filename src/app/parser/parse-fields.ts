@@ -1,17 +1,17 @@
 /**
- * Values that a platform hands over by name (options of a slash command, fields of a form) → the same typed values that a typed line
- * gives. A field's value is that value or a refusal, never part of the text beside it; a text is kept as it was typed.
+ * Parses named values from a platform (slash command options or form fields) into the same typed values that a command
+ * line produces. An invalid value is an error and never becomes part of the free text. Text fields are kept as typed.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { withoutReordering } from './free-text.ts';
-import { vocabularyOf } from './parse.ts';
+import { stripBidiOverrides } from './free-text.ts';
+import { buildVocabulary } from './parse.ts';
 import { parseValue, type Vocabulary } from './parse-value.ts';
-import { fillIn, type ParsedLine } from './place-arguments.ts';
+import { applyDefaults, type ParsedLine } from './place-arguments.ts';
 import { findCommand, type Command, type Param, type Value } from './command-definition.ts';
-import { unknownCommand } from './unknown-command.ts';
+import { unknownCommandProblem } from './unknown-command.ts';
 
-/** By the parameter's name. A blank text counts as not given. */
+/** Values by parameter name. A blank string counts as omitted. */
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 
 export function parseFields(
@@ -19,20 +19,20 @@ export function parseFields(
   fields: Fields,
   commands: readonly Command[],
   clusters: readonly string[],
-  known: Parameters<typeof vocabularyOf>[2] = {},
+  hints: Parameters<typeof buildVocabulary>[2] = {},
 ): Result<ParsedLine, Problem> {
   const command = findCommand(commands, name);
-  if (command === undefined) return err(unknownCommand(name, commands));
-  const vocabulary = vocabularyOf(commands, clusters, known);
+  if (command === undefined) return err(unknownCommandProblem(name, commands));
+  const vocabulary = buildVocabulary(commands, clusters, hints);
   const values: Record<string, Value> = {};
   for (const [key, param] of Object.entries(command.params)) {
-    const given = fields[key];
-    if (given === undefined || given === false || String(given).trim() === '') continue;
-    const value = parseField(key, param, String(given), vocabulary);
+    const raw = fields[key];
+    if (raw === undefined || raw === false || String(raw).trim() === '') continue;
+    const value = parseField(key, param, String(raw), vocabulary);
     if (!value.ok) return value;
     values[key] = value.value;
   }
-  return fillIn(command, values, vocabulary);
+  return applyDefaults(command, values, vocabulary);
 }
 
 function parseField(
@@ -41,6 +41,6 @@ function parseField(
   text: string,
   vocabulary: Vocabulary,
 ): Result<Value, Problem> {
-  if (type.kind === 'text') return ok(withoutReordering(text));
+  if (type.kind === 'text') return ok(stripBidiOverrides(text));
   return parseValue(place === 'option' ? `--${name}` : name, type, text.trim(), vocabulary);
 }

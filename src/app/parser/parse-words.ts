@@ -1,134 +1,141 @@
 /**
- * The words behind a command → its typed values. Options may stand anywhere, as `--name value` or `--name=value`; `--` ends them; a
- * trailing ` &` is `--no-wait`. Where a command takes free text, a dash before anything but an option's name is part of that text.
+ * Parses the tokens after a command name into typed values. Options can appear anywhere, as `--name value` or
+ * `--name=value`. `--` ends the options, and a trailing ` &` means `--no-wait`. If the command takes free text, a dash
+ * that does not start an option name is part of that text.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { misusedOptionWords, noOptionWords, openQuote } from '../../messages/answers/lines.ts';
-import { findOption, readOptionWord } from './option-word.ts';
-import { bad, parseValue, type Vocabulary } from './parse-value.ts';
-import { placeArguments, type ParsedLine, type Plain } from './place-arguments.ts';
-import { usageOf, type Command, type Value } from './command-definition.ts';
+import { formatOptionMisuse, formatUnknownOption, formatUnclosedQuote } from '../../messages/answers/lines.ts';
+import { findOption, parseOptionToken } from './option-word.ts';
+import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
+import { assignArguments, type ParsedLine, type PositionalToken } from './place-arguments.ts';
+import { formatCommandUsage, type Command, type Value } from './command-definition.ts';
 import { suggest } from './suggest.ts';
-import type { Word } from './tokenize.ts';
+import type { Token } from './tokenize.ts';
 import { editDistance } from '../../domain/common/edit-distance.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-/** `words` are what stands behind the command in `line`. */
-export function readWords(
+/** `tokens` are the tokens of `line` without the command name. */
+export function parseArguments(
   command: Command,
   line: string,
-  words: readonly Word[],
+  tokens: readonly Token[],
   vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
   const values: Record<string, Value> = {};
-  const plain: Plain[] = [];
-  const list = takeAmpersand(command, words, values);
+  const positionals: PositionalToken[] = [];
+  const list = consumeAmpersand(command, tokens, values);
   for (let at = 0; at < list.length; at += 1) {
-    const word = list[at];
-    if (word === undefined) break;
-    if (!word.quoted && word.text === '--') {
-      plain.push(...list.slice(at).map((later) => ({ ...later, literal: true, endsOptions: later === word })));
+    const token = list[at];
+    if (token === undefined) break;
+    if (!token.quoted && token.text === '--') {
+      positionals.push(...list.slice(at).map((later) => ({ ...later, literal: true, endsOptions: later === token })));
       break;
     }
-    if (findOption(optionsOf(command), word) === null) {
-      const slip = unknownOption(command, word);
-      if (slip !== null) return err(slip);
-      plain.push({ ...word, literal: false, endsOptions: false });
+    if (findOption(listOptionNames(command), token) === null) {
+      const problem = findUnknownOption(command, token);
+      if (problem !== null) return err(problem);
+      positionals.push({ ...token, literal: false, endsOptions: false });
       continue;
     }
-    const read = readOption(command, word, list.slice(at + 1), values, vocabulary);
-    if (!read.ok) return read;
-    at += read.value;
+    const consumedCount = parseOption(command, token, list.slice(at + 1), values, vocabulary);
+    if (!consumedCount.ok) return consumedCount;
+    at += consumedCount.value;
   }
-  return placeArguments(command, { text: line, words: plain }, values, vocabulary);
+  return assignArguments(command, { text: line, tokens: positionals }, values, vocabulary);
 }
 
-/** Returns how many further words the option took. */
-function readOption(
+/** Parses one option into `values`. Returns the number of following tokens that it consumed. */
+function parseOption(
   command: Command,
-  word: Word,
-  words: readonly Word[],
+  token: Token,
+  tokens: readonly Token[],
   values: Record<string, Value>,
   vocabulary: Vocabulary,
 ): Result<number, Problem> {
-  const { name, value: inline } = findOption(optionsOf(command), word) ?? { name: '', value: null };
+  const { name, value: inline } = findOption(listOptionNames(command), token) ?? { name: '', value: null };
   const param = command.params[name];
   if (param === undefined) return ok(0);
-  if (name in values) return err(misused(command, misusedOptionWords(name, 'twice')));
+  if (name in values) return err(usageProblem(command, formatOptionMisuse(name, 'twice')));
   if (param.type.kind === 'flag') {
-    if (inline !== null) return err(misused(command, misusedOptionWords(name, 'with-value')));
+    if (inline !== null) return err(usageProblem(command, formatOptionMisuse(name, 'with-value')));
     values[name] = true;
     return ok(0);
   }
-  const following = wordsBefore(command, words);
-  const holder = inline === null ? following[0] : word;
-  if (holder === undefined) return err(misused(command, misusedOptionWords(name, 'without-value')));
-  if (holder.unclosed !== null) return err(bad(openQuote(holder.unclosed)));
+  const following = takeUntilOption(command, tokens);
+  const valueToken = inline === null ? following[0] : token;
+  if (valueToken === undefined) return err(usageProblem(command, formatOptionMisuse(name, 'without-value')));
+  if (valueToken.unclosed !== null) return err(badArgument(formatUnclosedQuote(valueToken.unclosed)));
   const parse = (text: string): Result<Value, Problem> => parseValue(`--${name}`, param.type, text, vocabulary);
-  const hasBlanks = param.type.kind === 'duration' || param.type.kind === 'moment';
-  const spoken = hasBlanks && inline === null ? readSpoken(following, parse) : null;
-  const value = spoken?.value ?? parse(inline ?? holder.text);
+  const allowsSpaces = param.type.kind === 'duration' || param.type.kind === 'moment';
+  const multiToken = allowsSpaces && inline === null ? parseMultiTokenValue(following, parse) : null;
+  const value = multiToken?.value ?? parse(inline ?? valueToken.text);
   if (!value.ok) return value;
   values[name] = value.value;
-  return ok(spoken?.taken ?? (inline === null ? 1 : 0));
+  return ok(multiToken?.taken ?? (inline === null ? 1 : 0));
 }
 
-/** The words up to the next option. */
-function wordsBefore(command: Command, words: readonly Word[]): readonly Word[] {
-  const names = optionsOf(command);
-  const next = words.findIndex((word) => findOption(names, word) !== null);
-  return next === -1 ? words : words.slice(0, next);
+/** Returns the tokens before the next option. */
+function takeUntilOption(command: Command, tokens: readonly Token[]): readonly Token[] {
+  const names = listOptionNames(command);
+  const next = tokens.findIndex((token) => findOption(names, token) !== null);
+  return next === -1 ? tokens : tokens.slice(0, next);
 }
 
-/** Words of the longest span of time that people write: `1 d 2 h 30 min`. */
-const MOST_SPOKEN = 6;
+/** Maximum number of tokens in a duration, as in `1 d 2 h 30 min`. */
+const MAX_VALUE_TOKENS = 6;
 
-/** A span of time has blanks in it as the product writes it, `2 h 30 min`, and so has a moment. The longest that can be read is meant. */
-function readSpoken(
-  words: readonly Word[],
+/**
+ * Parses a duration or time that contains spaces, such as `2 h 30 min`. The longest sequence of tokens that parses is
+ * used.
+ */
+function parseMultiTokenValue(
+  tokens: readonly Token[],
   parse: (text: string) => Result<Value, Problem>,
 ): { readonly value: Result<Value, Problem>; readonly taken: number } | null {
-  for (let taken = Math.min(words.length, MOST_SPOKEN); taken > 1; taken -= 1) {
-    const spoken = words.slice(0, taken);
-    const value = parse(spoken.map(({ text }) => text).join(' '));
+  for (let taken = Math.min(tokens.length, MAX_VALUE_TOKENS); taken > 1; taken -= 1) {
+    const multiToken = tokens.slice(0, taken);
+    const value = parse(multiToken.map(({ text }) => text).join(' '));
     if (value.ok) return { value, taken };
   }
   return null;
 }
 
-function takeAmpersand(command: Command, words: readonly Word[], values: Record<string, Value>): readonly Word[] {
-  const last = words.at(-1);
-  if (last === undefined || last.quoted || last.text !== '&' || command.params['no-wait'] === undefined) return words;
+function consumeAmpersand(command: Command, tokens: readonly Token[], values: Record<string, Value>): readonly Token[] {
+  const last = tokens.at(-1);
+  if (last === undefined || last.quoted || last.text !== '&' || command.params['no-wait'] === undefined) return tokens;
   values['no-wait'] = true;
-  return words.slice(0, -1).filter((word) => findOption(['no-wait'], word) === null);
+  return tokens.slice(0, -1).filter((token) => findOption(['no-wait'], token) === null);
 }
 
-function optionsOf(command: Command): readonly string[] {
+function listOptionNames(command: Command): readonly string[] {
   return Object.entries(command.params).flatMap(([name, { place }]) => (place === 'option' ? [name] : []));
 }
 
-/** Free text may begin with dashes; there only a slip for one of the options is one. */
-function unknownOption(command: Command, word: Word): Problem | null {
-  const option = word.quoted ? null : readOptionWord(word.text);
+/**
+ * Returns a problem if the token looks like an unknown option. Free text may contain leading dashes, so in commands
+ * that take it only a near miss of a real option is reported.
+ */
+function findUnknownOption(command: Command, token: Token): Problem | null {
+  const option = token.quoted ? null : parseOptionToken(token.text);
   if (option === null) return null;
-  const names = optionsOf(command);
+  const names = listOptionNames(command);
   const takesText = Object.values(command.params).some(({ place }) => place === 'rest');
-  const near = suggest(option.name, names);
-  if (takesText && !(word.text.startsWith('--') && names.some((name) => isSlip(option.name, name)))) return null;
-  const shown = /^[^=]*/.exec(word.text)?.[0] ?? word.text;
+  const suggestion = suggest(option.name, names);
+  if (takesText && !(token.text.startsWith('--') && names.some((name) => isTypo(option.name, name)))) return null;
+  const shown = /^[^=]*/.exec(token.text)?.[0] ?? token.text;
   return {
     code: 'unknown-option',
-    text: noOptionWords(command.name, shown, near, takesText),
-    next: bare(usageOf(command)),
+    text: formatUnknownOption(command.name, shown, suggestion, takesText),
+    next: unprefixedCommand(formatCommandUsage(command)),
   };
 }
 
-/** One letter too many, too few or wrong, or two that changed places, in a name of some length. */
-function isSlip(typed: string, name: string): boolean {
+/** Whether `typed` is within two edits of an option name that has at least five characters. */
+function isTypo(typed: string, name: string): boolean {
   return name.length >= 5 && editDistance(typed, name) <= 2;
 }
 
-function misused(command: Command, text: string): Problem {
-  return bad({ text, next: bare(usageOf(command)) });
+function usageProblem(command: Command, text: string): Problem {
+  return badArgument({ text, next: unprefixedCommand(formatCommandUsage(command)) });
 }

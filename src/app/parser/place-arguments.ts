@@ -1,19 +1,19 @@
 /**
- * Words that are no options → the arguments of a command, in their order. Owns the rule for "id or name, then words": a word that names a
- * run, an incident or a cluster is that one, whatever marks stand around it; a text in quotation marks, what stands behind `--`, and
- * everything else belong to what follows (`reject not tonight`).
+ * Assigns positional tokens to a command's arguments in order. Where an optional ID or name precedes free text, a token
+ * that names a run, incident or cluster fills the argument, regardless of surrounding punctuation. Quoted text, tokens
+ * after `--` and all other tokens go to the free text (`reject not tonight`).
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { missingWords, tooMuchWords } from '../../messages/answers/lines.ts';
-import { exampleFor } from './example.ts';
-import { freeText } from './free-text.ts';
-import { isIdPrefix, readId, readName, type Read } from './name-word.ts';
-import { isDashAlone } from './option-word.ts';
-import { bad, parseValue, type Vocabulary } from './parse-value.ts';
-import { usageOf, type Command, type Param, type ParamType, type Value } from './command-definition.ts';
-import type { Word } from './tokenize.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import { formatMissingArgument, formatUnexpectedArgument } from '../../messages/answers/lines.ts';
+import { adaptExample } from './example.ts';
+import { extractFreeText } from './free-text.ts';
+import { isIdPrefix, matchId, matchName, type NameMatch } from './name-word.ts';
+import { isLoneDash } from './option-word.ts';
+import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
+import { formatCommandUsage, type Command, type Param, type ParamType, type Value } from './command-definition.ts';
+import type { Token } from './tokenize.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
 export interface ParsedLine {
   readonly command: Command;
@@ -21,110 +21,129 @@ export interface ParsedLine {
 }
 
 /**
- * `literal`: it stands behind `--`, so that it names nothing. `endsOptions`: it is that `--`, which is no word where an argument begins
- * with it, and one in the middle of a text: `ran lxc exec c1 -- reboot`.
+ * `literal` marks a token after `--`, which is never read as a name or ID. `endsOptions` marks the `--` itself, which
+ * is dropped at the start of an argument but kept inside free text, as in `ran lxc exec c1 -- reboot`.
  */
-export type Plain = Word & { readonly literal: boolean; readonly endsOptions: boolean };
+export type PositionalToken = Token & { readonly literal: boolean; readonly endsOptions: boolean };
 
-export interface Typed {
-  /** The line that the words have their places in. */
+export interface PositionalInput {
+  /** The line that the tokens' offsets refer to. */
   readonly text: string;
-  readonly words: readonly Plain[];
+  readonly tokens: readonly PositionalToken[];
 }
 
-export function placeArguments(
+export function assignArguments(
   command: Command,
-  typed: Typed,
+  input: PositionalInput,
   values: Record<string, Value>,
   vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
-  let rest = typed.words;
-  const places = Object.entries(command.params).filter(([, param]) => param.place !== 'option');
-  for (const [index, [name, param]] of places.entries()) {
+  let rest = input.tokens;
+  const positionalParams = Object.entries(command.params).filter(([, param]) => param.place !== 'option');
+  for (const [index, [name, param]] of positionalParams.entries()) {
     if (!appliesTo(param, values)) continue;
     if (param.place === 'rest') {
-      values[name] = freeText(typed.text, withoutEnd(rest));
+      values[name] = extractFreeText(input.text, dropOptionTerminator(rest));
       rest = [];
       continue;
     }
-    const later = places.slice(index + 1).flatMap(([, other]) => (appliesTo(other, values) ? [other] : []));
-    const words = withoutNoun(param.type, withoutEnd(rest), vocabulary);
-    const [word] = words;
-    if (word === undefined) continue;
-    const read = readNamed(param.type, words, vocabulary);
-    if (leavesRoom(param, later, words, read)) continue;
-    const value = parseValue(name, param.type, read?.name ?? word.text, vocabulary);
+    const later = positionalParams.slice(index + 1).flatMap(([, other]) => (appliesTo(other, values) ? [other] : []));
+    const tokens = dropNoun(param.type, dropOptionTerminator(rest), vocabulary);
+    const [token] = tokens;
+    if (token === undefined) continue;
+    const match = matchFirstToken(param.type, tokens, vocabulary);
+    if (shouldSkipArgument(param, later, tokens, match)) continue;
+    const value = parseValue(name, param.type, match?.name ?? token.text, vocabulary);
     if (!value.ok) return value;
     values[name] = value.value;
-    rest = read === null ? words.slice(1) : behind(words, read);
+    rest = match === null ? tokens.slice(1) : getTokensAfterName(tokens, match);
   }
   const extra = rest.filter(({ endsOptions }) => !endsOptions);
-  if (extra.length > 0) return err(tooMuch(command, typed, extra));
-  return fillIn(command, values, vocabulary);
+  if (extra.length > 0) return err(extraArgumentsProblem(command, input, extra));
+  return applyDefaults(command, values, vocabulary);
 }
 
 function appliesTo({ only }: Param, values: Readonly<Record<string, Value>>): boolean {
   return only === undefined || only.of.includes(String(values[only.with] ?? ''));
 }
 
-/** What a text that is one word may be about. */
+/** Nouns that may precede a single-token text argument, as in `timeline run r4k2x9a`. */
 const NOUNS: ReadonlySet<string> = new Set(['cluster', 'run', 'incident']);
 
-function withoutEnd(words: readonly Plain[]): readonly Plain[] {
-  return words[0]?.endsOptions === true ? words.slice(1) : words;
+function dropOptionTerminator(tokens: readonly PositionalToken[]): readonly PositionalToken[] {
+  return tokens[0]?.endsOptions === true ? tokens.slice(1) : tokens;
 }
 
-/** `approve run r4k2x9a`, `timeline incident i4k2x9a`: the noun says nothing that the id doesn't. */
-function withoutNoun(type: ParamType, words: readonly Plain[], vocabulary: Vocabulary): readonly Plain[] {
-  const [first, second] = words;
+/** Drops a redundant noun before an ID or name, as in `approve run r4k2x9a` or `timeline incident i4k2x9a`. */
+function dropNoun(
+  type: ParamType,
+  tokens: readonly PositionalToken[],
+  vocabulary: Vocabulary,
+): readonly PositionalToken[] {
+  const [first, second] = tokens;
   const noun = first === undefined || first.quoted ? '' : first.text.toLowerCase();
-  if (type.kind === 'text' && second !== undefined) return NOUNS.has(noun) ? words.slice(1) : words;
+  if (type.kind === 'text' && second !== undefined) return NOUNS.has(noun) ? tokens.slice(1) : tokens;
   const isNoun = noun === type.kind;
-  return isNoun && readNamed(type, words.slice(1), vocabulary) !== null ? words.slice(1) : words;
+  return isNoun && matchFirstToken(type, tokens.slice(1), vocabulary) !== null ? tokens.slice(1) : tokens;
 }
 
-/** The run, incident or cluster that the first word can't but name. */
-function readNamed(type: ParamType, words: readonly Plain[], { clusters }: Vocabulary): Read | null {
-  const [word] = words;
-  if (word === undefined || word.literal) return null;
-  const read = readAs(type, word.text, clusters);
-  if (!word.quoted || read === null) return read;
-  // A quotation is words, unless it is the whole of an id, or a name that has its words behind it.
-  const isNameAlone = read.taken === word.text.length && !/\s\S/.test(word.text);
-  return isNameAlone && (type.kind === 'cluster' ? words.length > 1 : read.name.length === 7) ? read : null;
+/** Returns the run, incident or cluster that the first token unambiguously names. */
+function matchFirstToken(
+  type: ParamType,
+  tokens: readonly PositionalToken[],
+  { clusters }: Vocabulary,
+): NameMatch | null {
+  const [token] = tokens;
+  if (token === undefined || token.literal) return null;
+  const match = matchByType(type, token.text, clusters);
+  if (!token.quoted || match === null) return match;
+  // A quoted token is free text, unless it is a complete ID, or a cluster name with more tokens after it.
+  const isNameAlone = match.consumed === token.text.length && !/\s\S/.test(token.text);
+  return isNameAlone && (type.kind === 'cluster' ? tokens.length > 1 : match.name.length === 7) ? match : null;
 }
 
-function readAs({ kind }: ParamType, word: string, clusters: readonly string[]): Read | null {
-  if (kind === 'run' || kind === 'incident') return readId(kind, word);
-  return kind === 'cluster' ? readName(clusters, word) : null;
+function matchByType({ kind }: ParamType, token: string, clusters: readonly string[]): NameMatch | null {
+  if (kind === 'run' || kind === 'incident') return matchId(kind, token);
+  return kind === 'cluster' ? matchName(clusters, token) : null;
 }
 
 /**
- * An optional argument takes no word that a later one needs: `resume retry`. Before free text it takes only what names something;
- * elsewhere also the beginning of an id without a digit, since it can be nothing else.
+ * Whether to skip an optional argument. It never takes a token that a later required argument needs (`resume retry`).
+ * Before free text it takes only an unambiguous name or ID. Elsewhere it also takes an ID prefix without a digit.
  */
-function leavesRoom(param: Param, later: readonly Param[], words: readonly Plain[], read: Read | null): boolean {
+function shouldSkipArgument(
+  param: Param,
+  later: readonly Param[],
+  tokens: readonly PositionalToken[],
+  match: NameMatch | null,
+): boolean {
   if (param.required) return false;
-  if (words.length <= later.filter((other) => other.required).length) return true;
+  if (tokens.length <= later.filter((other) => other.required).length) return true;
   const { kind } = param.type;
-  if (later.length === 0 || read !== null || !(kind === 'run' || kind === 'incident' || kind === 'cluster'))
+  if (later.length === 0 || match !== null || !(kind === 'run' || kind === 'incident' || kind === 'cluster'))
     return false;
   const beforeText = later.some(({ place }) => place === 'rest');
-  return beforeText || kind === 'cluster' || !isIdPrefix(kind, words[0]?.text.toLowerCase() ?? '');
+  return beforeText || kind === 'cluster' || !isIdPrefix(kind, tokens[0]?.text.toLowerCase() ?? '');
 }
 
-/** What is left when the name is taken, also of a word like `r4k2x9a:wrong`. A dash alone separates as a colon does. */
-function behind([word, ...others]: readonly Plain[], { taken }: Read): readonly Plain[] {
-  if (word === undefined || taken === word.text.length) {
+/**
+ * Returns the tokens after the matched name, including the remainder of a token such as `r4k2x9a:wrong`. A lone dash
+ * after the name is dropped, like a colon.
+ */
+function getTokensAfterName(
+  [token, ...others]: readonly PositionalToken[],
+  { consumed }: NameMatch,
+): readonly PositionalToken[] {
+  if (token === undefined || consumed === token.text.length) {
     const [next] = others;
-    const isDash = next !== undefined && others.length > 1 && !next.quoted && !next.literal && isDashAlone(next.text);
+    const isDash = next !== undefined && others.length > 1 && !next.quoted && !next.literal && isLoneDash(next.text);
     return isDash ? others.slice(1) : others;
   }
-  return [{ ...word, text: word.text.slice(taken), start: word.start + taken }, ...others];
+  return [{ ...token, text: token.text.slice(consumed), start: token.start + consumed }, ...others];
 }
 
-/** What was not given is null, and a flag false; what is missing is a problem. */
-export function fillIn(
+/** Sets omitted parameters to null and omitted flags to false. Returns a problem if a required parameter is missing. */
+export function applyDefaults(
   command: Command,
   values: Record<string, Value>,
   { clusters }: Vocabulary,
@@ -132,7 +151,7 @@ export function fillIn(
   for (const [name, param] of Object.entries(command.params)) {
     if (values[name] !== undefined && values[name] !== null) continue;
     if (param.required && param.type.kind === 'cluster' && clusters.length === 1) {
-      // What takes a cluster's name only looks and plans.
+      // Defaulting to the only cluster is safe, because commands that require a cluster only probe and plan.
       values[name] = clusters[0] ?? null;
       continue;
     }
@@ -142,8 +161,10 @@ export function fillIn(
         type.kind === 'enum' ? { values: type.values } : { name: place === 'option' ? `--${name}` : name, help };
       return err({
         code: 'missing-argument',
-        text: missingWords(command.name, missing),
-        next: bare(nextOf(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null))),
+        text: formatMissingArgument(command.name, missing),
+        next: unprefixedCommand(
+          suggestExample(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null)),
+        ),
       });
     }
     values[name] = param.type.kind === 'flag' ? false : null;
@@ -151,12 +172,19 @@ export function fillIn(
   return ok({ command, values });
 }
 
-function nextOf(command: Command, cluster: string | null): string {
+function suggestExample(command: Command, cluster: string | null): string {
   const [example] = command.examples;
-  return example === undefined ? `help ${command.name}` : exampleFor(example, cluster);
+  return example === undefined ? `help ${command.name}` : adaptExample(example, cluster);
 }
 
-function tooMuch(command: Command, { text, words: all }: Typed, words: readonly Plain[]): Problem {
-  const extra = words.map((word) => word.text).join(' ');
-  return bad({ text: tooMuchWords(command.name, extra, text.slice(all[0]?.start)), next: bare(usageOf(command)) });
+function extraArgumentsProblem(
+  command: Command,
+  { text, tokens: all }: PositionalInput,
+  tokens: readonly PositionalToken[],
+): Problem {
+  const extra = tokens.map((token) => token.text).join(' ');
+  return badArgument({
+    text: formatUnexpectedArgument(command.name, extra, text.slice(all[0]?.start)),
+    next: unprefixedCommand(formatCommandUsage(command)),
+  });
 }

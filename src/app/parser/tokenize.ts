@@ -1,24 +1,27 @@
 /**
- * A line as typed → words, each with its place, so that free text can be kept as it stands. Owns quotation marks (straight and curly)
- * and the limit. Knows no command. A quotation mark opens only at the beginning of a word or after `=`, and only if it is closed
- * later, so that `it's late` and `the 19" rack` need no care.
+ * Splits a command line into tokens with offsets, so that free text can be recovered verbatim, and enforces the length
+ * limit. A straight or curly quote opens only at the start of a token or after `=`, and only if it is closed later, so
+ * `it's late` and `the 19" rack` need no escaping.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { tooLongLine } from '../../messages/answers/lines.ts';
+import { formatCommandTooLong } from '../../messages/answers/lines.ts';
 
-/** More than a form of Slack (3,000) or Discord (4,000) and an option of Discord (6,000) can hold: a pasted log fits. */
+/**
+ * Maximum line length. It exceeds the limits of a Slack form (3,000), a Discord form (4,000) and a Discord option
+ * (6,000), so any log pasted there fits.
+ */
 export const MAX_LINE = 8000;
 
-export interface Word {
-  /** Without quotation marks around it. */
+export interface Token {
+  /** The token without its enclosing quotes. */
   readonly text: string;
-  /** Where the word began with a quotation mark that is closed: never an option or `&`. */
+  /** Whether the token starts with a quote that is closed. A quoted token is never an option or `&`. */
   readonly quoted: boolean;
-  /** Place in the line, quotation marks included. */
+  /** Offsets in the line, including the quotes. */
   readonly start: number;
   readonly end: number;
-  /** The quotation mark that was opened and never closed, where there is one; it stands in `text`. */
+  /** The opening quote if it is never closed, in which case it remains in `text`. Otherwise null. */
   readonly unclosed: string | null;
 }
 
@@ -26,23 +29,23 @@ const DOUBLE = '"\u201c\u201d\u201e\u201f\u00ab\u00bb';
 const SINGLE = "'\u2018\u2019\u201a\u201b";
 const SPACE = /[\s\u00a0\u2007\u202f]/;
 
-export function tokenize(text: string): Result<readonly Word[], Problem> {
-  if (text.length > MAX_LINE) return err({ code: 'line-too-long', ...tooLongLine(text.length, MAX_LINE) });
-  const words: Word[] = [];
+export function tokenize(text: string): Result<readonly Token[], Problem> {
+  if (text.length > MAX_LINE) return err({ code: 'line-too-long', ...formatCommandTooLong(text.length, MAX_LINE) });
+  const tokens: Token[] = [];
   let at = 0;
   while (at < text.length) {
     if (SPACE.test(text[at] ?? '')) {
       at += 1;
       continue;
     }
-    const word = readWord(text, at);
-    words.push(word);
-    at = word.end;
+    const token = readToken(text, at);
+    tokens.push(token);
+    at = token.end;
   }
-  return ok(words);
+  return ok(tokens);
 }
 
-function readWord(text: string, start: number): Word {
+function readToken(text: string, start: number): Token {
   let value = '';
   let at = start;
   let quoted = false;
@@ -50,29 +53,32 @@ function readWord(text: string, start: number): Word {
   while (at < text.length && !SPACE.test(text[at] ?? '')) {
     const char = text[at] ?? '';
     const opens = at === start || text[at - 1] === '=';
-    const end = opens && closersOf(char) !== null ? findClosing(text, at) : null;
+    const end = opens && getClosingQuotes(char) !== null ? findClosingQuote(text, at) : null;
     if (end !== null) {
       quoted ||= at === start;
       value += text.slice(at + 1, end);
       at = end + 1;
       continue;
     }
-    if (opens && closersOf(char) !== null) unclosed = char;
+    if (opens && getClosingQuotes(char) !== null) unclosed = char;
     value += char;
     at += 1;
   }
   return { text: value, quoted, start, end: at, unclosed };
 }
 
-function closersOf(char: string): string | null {
+function getClosingQuotes(char: string): string | null {
   if (DOUBLE.includes(char)) return DOUBLE;
   if (SINGLE.includes(char)) return SINGLE;
   return null;
 }
 
-/** A mark closes only where the word ends, so that `'it's late'` and `"a "b" c"` read as meant. */
-function findClosing(text: string, open: number): number | null {
-  const closers = closersOf(text[open] ?? '') ?? '';
+/**
+ * Finds the closing quote. A quote closes only at the end of a word, so that `'it's late'` and `"a "b" c"` are each one
+ * token.
+ */
+function findClosingQuote(text: string, open: number): number | null {
+  const closers = getClosingQuotes(text[open] ?? '') ?? '';
   for (let at = open + 1; at < text.length; at += 1) {
     const next = text[at + 1];
     if (closers.includes(text[at] ?? ' ') && (next === undefined || SPACE.test(next))) return at;

@@ -1,19 +1,19 @@
-/** What is said of a word that names no command. */
+/** Builds the problem for an unknown command name, with a suggestion. */
 import type { Problem } from '../../domain/common/problem.ts';
-import { noCommandWords } from '../../messages/answers/lines.ts';
-import { withoutMarks } from './name-word.ts';
+import { formatUnknownCommand } from '../../messages/answers/lines.ts';
+import { trimPunctuation } from './name-word.ts';
 import type { Command } from './command-definition.ts';
 import { suggest } from './suggest.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-export function unknownCommand(name: string, commands: readonly Command[]): Problem {
-  const word = withoutMarks(name);
-  const meant = commands.find(({ meantBy }) => meantBy?.includes(word.toLowerCase()));
+export function unknownCommandProblem(name: string, commands: readonly Command[]): Problem {
+  const word = trimPunctuation(name);
+  const synonymMatch = commands.find(({ suggestFor }) => suggestFor?.includes(word.toLowerCase()));
   const names = commands.map((command) => command.name);
-  const near = meant?.name ?? suggest(word, names);
+  const suggestion = synonymMatch?.name ?? suggest(word, names);
   return {
     code: 'unknown-command',
-    text: noCommandWords(name, near),
-    next: bare(near ?? 'help'),
+    text: formatUnknownCommand(name, suggestion),
+    next: unprefixedCommand(suggestion ?? 'help'),
   };
 }

@@ -1,172 +1,179 @@
 /**
- * `abort`, `resume` and `wait`: what a person can do with a run that is under way. An abort is a wish, honoured before the next
- * step; a run that waits for a person ends at once.
+ * Implements `abort`, `resume` and `wait`. An abort of an executing run is a request that takes effect before the next
+ * step. A run that is not executing ends immediately.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { describePerson } from '../../domain/policy/person.ts';
-import { weighs } from '../../domain/run/manual-override.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
+import { requiresApprover } from '../../domain/run/manual-override.ts';
 import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
-import { authoriseWord } from '../../domain/policy/policy.ts';
-import { isEnded, openSteps, takesVerdict, type Run } from '../../domain/run/run.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
+import { authorizeManualOverride } from '../../domain/policy/policy.ts';
+import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { runData, runLineMessage } from '../../chat/views/run.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
-import { leftBy } from '../../domain/run/left-behind.ts';
-import { accessReason } from '../../messages/access.ts';
+import { listUnrevertedChanges } from '../../domain/run/left-behind.ts';
+import { toAccessRefusalReason } from '../../messages/access.ts';
 import {
-  detachedWords,
-  notOpenWords,
-  notPausedWords,
-  overAlreadyWords,
-  waysOutWords,
+  formatStoppedWaiting,
+  formatStepNeedsNoDecision,
+  formatRunNotPaused,
+  formatRunAlreadyEnded,
+  formatBlockingRunCommands,
 } from '../../messages/answers/control.ts';
-import { unconfiguredWords } from '../../messages/answers/decisions.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
+import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
 import { refuse } from '../context/answer.ts';
-import { refusalOf, refusedRole } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { showAtConsole } from '../context/card-place.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { ensureConsoleCard } from '../context/card-place.ts';
 import { findCluster } from '../context/clusters.ts';
-import { entryBy } from '../context/entries.ts';
-import { announce } from '../context/milestones.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { announceLatestEntry } from '../context/milestones.ts';
 import { recordRefusal } from '../context/refused-attempt.ts';
 import { waitForRun } from '../context/wait.ts';
-import { tidyStaged } from '../staging/cleanup.ts';
-import { type Phrase, lxd } from '../../domain/common/rich-text.ts';
+import { cleanUpStagedFiles } from '../staging/cleanup.ts';
+import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import { resumeRun } from './resume.ts';
 
-/** States in which nothing of it is being worked on, so that it can end at once. */
-const AT_REST = ['awaiting-approval', 'approved', 'paused'] as const;
+/** States in which no step is executing, so the run can be aborted immediately. */
+const IDLE_STATES = ['awaiting-approval', 'approved', 'paused'] as const;
 
-export async function abort(call: Call, run: Run): Promise<void> {
-  const title = notDone('abort', run.id);
-  const against = mayControl(call, run) ?? (isEnded(run.state) ? overAlready(run) : null);
-  if (against !== null) return refuse(call, title, against);
-  const { store, clock, outbox } = call.deps;
-  const by = describePerson(call.person);
-  call.handles(run.id);
-  const asked = await store.requestAbort({
+export async function abort(ctx: CommandContext, run: Run): Promise<void> {
+  const title = formatRefusedActionTitle('abort', run.id);
+  const blocker = checkRunRole(ctx, run) ?? (isEnded(run.state) ? alreadyEndedRefusal(run) : null);
+  if (blocker !== null) return refuse(ctx, title, blocker);
+  const { store, clock, outbox } = ctx.deps;
+  const by = formatPerson(ctx.person);
+  ctx.trackRun(run.id);
+  const requested = await store.requestAbort({
     run: run.id,
     by,
     at: clock.nowMs(),
     entries: [
-      entryBy(call, 'abort-asked', { cluster: run.cluster, run: run.id }, { code: 'abort-asked', run: run.id }),
+      buildUserEntry(ctx, 'abort-asked', { cluster: run.cluster, run: run.id }, { code: 'abort-asked', run: run.id }),
     ],
   });
-  await showAtConsole(call, run.id);
-  await announce(call.deps, asked, 'abort-asked');
-  // Whoever works on it is told by the store; when nobody does, this ends it.
-  if (asked.state === 'running') call.deps.runs.begin(run.id);
-  else await endAtRest(call, asked, by);
+  await ensureConsoleCard(ctx, run.id);
+  await announceLatestEntry(ctx.deps, requested, 'abort-asked');
+  // An active worker sees the abort request in the store. If the run has no worker, starting one ends the run.
+  if (requested.state === 'running') ctx.deps.runs.begin(run.id);
+  else await abortIdleRun(ctx, requested, by);
   outbox.kick();
 }
 
-async function endAtRest(call: Call, run: Run, by: string): Promise<void> {
-  const ended = await call.deps.store.changeState({
+async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<void> {
+  const ended = await ctx.deps.store.changeState({
     run: run.id,
-    from: AT_REST,
+    from: IDLE_STATES,
     to: 'aborted',
-    at: call.deps.clock.nowMs(),
-    explanation: [{ code: 'aborted', by, when: 'at-rest' }, ...leftBy(run, { isEnding: true })],
+    at: ctx.deps.clock.nowMs(),
+    explanation: [{ code: 'aborted', by, when: 'at-rest' }, ...listUnrevertedChanges(run, { isEnding: true })],
     entries: [
-      entryBy(
-        call,
+      buildUserEntry(
+        ctx,
         'run-ended',
         { cluster: run.cluster, run: run.id },
         { code: 'ended-at-rest', run: run.id, was: run.state },
       ),
     ],
   });
-  // It started in between: then the abort is honoured before its next step.
+  // The run has started in the meantime, so the abort takes effect before its next step.
   if (!ended.ok) return;
-  await announce(call.deps, ended.value, 'run-ended');
-  if (ended.value.startedAt !== null) call.deps.runs.release(run.id);
-  await tidyStaged(call.deps);
+  await announceLatestEntry(ctx.deps, ended.value, 'run-ended');
+  if (ended.value.startedAt !== null) ctx.deps.runs.release(run.id);
+  await cleanUpStagedFiles(ctx.deps);
 }
 
-export interface Verdict {
+export interface ResumeDecision {
   readonly verdict: 'retry' | 'done';
   readonly step: string | null;
-  /** As typed. */
+  /** The member name as typed. */
   readonly member: string | null;
   readonly wait: boolean;
 }
 
-export async function resume(call: Call, run: Run, verdict: Verdict): Promise<void> {
-  const named = run.steps.find(
-    (step) => step.id === verdict.step && (verdict.member === null || step.member === verdict.member),
+export async function resume(ctx: CommandContext, run: Run, decision: ResumeDecision): Promise<void> {
+  const namedStep = run.steps.find(
+    (step) => step.id === decision.step && (decision.member === null || step.member === decision.member),
   );
-  const asked = {
-    verdict: verdict.verdict,
-    step: verdict.step,
-    member: verdict.member === null ? null : (named?.member ?? null),
+  const requested = {
+    verdict: decision.verdict,
+    step: decision.step,
+    member: decision.member === null ? null : (namedStep?.member ?? null),
   };
-  const missing = verdict.step !== null && named === undefined;
-  const isWeighty = run.state === 'paused' && weighs(VERBS, run, asked);
-  const title = notDone('resume', run.id);
-  const role = isWeighty ? await mayVouch(call, run) : mayControl(call, run);
-  const against = role ?? notPaused(run) ?? (missing || !takesVerdict(run, asked) ? notOpen(run) : null);
-  if (against !== null) return refuse(call, title, against);
-  await showAtConsole(call, run.id);
-  const request = { run: run.id, ...asked, by: describePerson(call.person) };
-  await resumeRun(call, isWeighty ? request : { ...request, onlyLight: true }, verdict);
+  const missing = decision.step !== null && namedStep === undefined;
+  const needsApprover = run.state === 'paused' && requiresApprover(STEP_TYPES, run, requested);
+  const title = formatRefusedActionTitle('resume', run.id);
+  const roleRefusal = needsApprover ? await checkManualOverride(ctx, run) : checkRunRole(ctx, run);
+  const blocker =
+    roleRefusal ?? checkPaused(run) ?? (missing || !acceptsDecision(run, requested) ? stepNotOpenRefusal(run) : null);
+  if (blocker !== null) return refuse(ctx, title, blocker);
+  await ensureConsoleCard(ctx, run.id);
+  const request = { run: run.id, ...requested, by: formatPerson(ctx.person) };
+  await resumeRun(ctx, needsApprover ? request : { ...request, onlyLight: true }, decision);
 }
 
-/** Answers at once for a run on which nobody works: it waits for a person, and so would this. */
-export async function wait(call: Call, run: Run): Promise<void> {
-  const against = mayControl(call, run, 'view');
-  if (against !== null) return refuse(call, notDone('wait', run.id), against);
-  call.handles(run.id);
-  if (run.state === 'approved' || run.state === 'running') await showAtConsole(call, run.id);
-  call.deps.outbox.kick();
-  await waitForRun(call, run.id);
-  if (call.detached.aborted) return postDetached(call, run);
-  const now = (await call.deps.store.findRun(run.id)) ?? run;
-  await call.post({ message: runLineMessage(now), data: runData(now) });
+/**
+ * Waits until the run ends or pauses. Replies immediately if the run is not executing, because it then needs a user's
+ * action to proceed.
+ */
+export async function wait(ctx: CommandContext, run: Run): Promise<void> {
+  const blocker = checkRunRole(ctx, run, 'view');
+  if (blocker !== null) return refuse(ctx, formatRefusedActionTitle('wait', run.id), blocker);
+  ctx.trackRun(run.id);
+  if (run.state === 'approved' || run.state === 'running') await ensureConsoleCard(ctx, run.id);
+  ctx.deps.outbox.kick();
+  await waitForRun(ctx, run.id);
+  if (ctx.detached.aborted) return postDetached(ctx, run);
+  const current = (await ctx.deps.store.findRun(run.id)) ?? run;
+  await ctx.post({ message: runLineMessage(current), data: runData(current) });
 }
 
-async function postDetached(call: Call, run: Run): Promise<void> {
-  const words = detachedWords(run.id);
-  await call.post({
-    message: message(words, 'neutral', [text(words), nextCommand(`wait ${run.id}`, `abort ${run.id}`)]),
+async function postDetached(ctx: CommandContext, run: Run): Promise<void> {
+  const reasonText = formatStoppedWaiting(run.id);
+  await ctx.post({
+    message: message(reasonText, 'neutral', [text(reasonText), nextCommand(`wait ${run.id}`, `abort ${run.id}`)]),
     data: null,
   });
 }
 
-/** A person's word in place of what Lockstep did not see is a decision, and so is an attempt at it. */
-async function mayVouch(call: Call, run: Run): Promise<Refusal | null> {
-  const cluster = findCluster(call.deps, run.cluster);
-  if (cluster === undefined) return mayControl(call, run);
-  const verdict = authoriseWord({ person: call.person, cluster, requestedBy: run.requestedBy });
-  if (verdict.allowed) return null;
-  const reason = accessReason(verdict.reason);
-  await recordRefusal(call, run, 'vouch', [reason]);
-  return refusalOf(cluster, [reason], waysOutWords(run.id, 'paused'));
+/**
+ * Marking a step as done by hand requires an approver. Returns the refusal, if any, and records denied attempts in the
+ * timeline.
+ */
+async function checkManualOverride(ctx: CommandContext, run: Run): Promise<Refusal | null> {
+  const cluster = findCluster(ctx.deps, run.cluster);
+  if (cluster === undefined) return checkRunRole(ctx, run);
+  const decision = authorizeManualOverride({ person: ctx.person, cluster, requestedBy: run.requestedBy });
+  if (decision.allowed) return null;
+  const reason = toAccessRefusalReason(decision.reason);
+  await recordRefusal(ctx, run, 'vouch', [reason]);
+  return buildClusterRefusal(cluster, [reason], formatBlockingRunCommands(run.id, 'paused'));
 }
 
-function mayControl(call: Call, run: Run, role: 'view' | 'operate' = 'operate'): Refusal | null {
-  const cluster: ClusterConfig | undefined = findCluster(call.deps, run.cluster);
+function checkRunRole(ctx: CommandContext, run: Run, roleRefusal: 'view' | 'operate' = 'operate'): Refusal | null {
+  const cluster: ClusterConfig | undefined = findCluster(ctx.deps, run.cluster);
   if (cluster === undefined) {
-    return refusal(run, 'not-allowed', unconfiguredWords(run.cluster), 'runs');
+    return buildRefusal(run, 'not-allowed', formatClusterNotConfigured(run.cluster), 'runs');
   }
-  return refusedRole(call.person, role, cluster);
+  return findRoleRefusal(ctx.person, roleRefusal, cluster);
 }
 
-function overAlready(run: Run): Refusal {
-  return refusal(run, 'already-decided', overAlreadyWords(run), lxd(`runs ${run.id}`));
+function alreadyEndedRefusal(run: Run): Refusal {
+  return buildRefusal(run, 'already-decided', formatRunAlreadyEnded(run), lxdCommand(`runs ${run.id}`));
 }
 
-function notPaused(run: Run): Refusal | null {
+function checkPaused(run: Run): Refusal | null {
   if (run.state === 'paused') return null;
-  return refusal(run, 'already-decided', notPausedWords(run), lxd(`runs ${run.id}`));
+  return buildRefusal(run, 'already-decided', formatRunNotPaused(run), lxdCommand(`runs ${run.id}`));
 }
 
-function notOpen(run: Run): Refusal {
-  const open = openSteps(run);
-  const next = open.length === 0 ? lxd(`resume ${run.id} retry`) : lxd(`runs ${run.id}`);
-  return refusal(run, 'already-decided', notOpenWords(run.id, open), next);
+function stepNotOpenRefusal(run: Run): Refusal {
+  const open = listOpenSteps(run);
+  const next = open.length === 0 ? lxdCommand(`resume ${run.id} retry`) : lxdCommand(`runs ${run.id}`);
+  return buildRefusal(run, 'already-decided', formatStepNeedsNoDecision(run.id, open), next);
 }
 
-function refusal(run: Run, code: RefusalCode, words: string, next: Phrase): Refusal {
-  return { cluster: run.cluster, reasons: [{ code, text: words }], next };
+function buildRefusal(run: Run, code: RefusalCode, reasonText: string, next: RichText): Refusal {
+  return { cluster: run.cluster, reasons: [{ code, text: reasonText }], next };
 }

@@ -1,106 +1,120 @@
-/** `approve` and `reject`, typed or pressed. A decision is one commit, and an approved run starts. */
+/**
+ * Implements `approve` and `reject` for both commands and buttons. Each decision is one transaction, and a fully
+ * approved run is started.
+ */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { describePerson, principalOf } from '../../domain/policy/person.ts';
-import { identityOf } from '../../domain/policy/policy.ts';
+import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { Decided } from '../../ports/store.ts';
-import { needsAnotherWords, rejectedWords, startsWords } from '../../messages/answers/decisions.ts';
-import type { Call } from '../context/command-context.ts';
-import { confirmDecision, showAtConsole } from '../context/card-place.ts';
+import type { DecisionResult } from '../../ports/store.ts';
+import {
+  formatNeedsAnotherApproval,
+  formatRunRejected,
+  formatApprovedAndStarting,
+} from '../../messages/answers/decisions.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { confirmDecision, ensureConsoleCard } from '../context/card-place.ts';
 import { findCluster } from '../context/clusters.ts';
-import { findStanding, giverMeta, giverOf } from './approvers.ts';
-import { entryBy } from '../context/entries.ts';
-import { announce } from '../context/milestones.ts';
+import { loadApprovalValidity, buildApproverMeta, getApproverIdentity } from './approvers.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { announceLatestEntry } from '../context/milestones.ts';
 import { waitForRun } from '../context/wait.ts';
 import { reapprove } from './reapprove.ts';
-import { tidyStaged } from '../staging/cleanup.ts';
-import { type Approval, reasonsAgainstApproval, reasonAgainstRejection } from './may-decide.ts';
-import { refuseDecision, refuseUndecided, refuseUnconfigured } from './refuse-decision.ts';
+import { cleanUpStagedFiles } from '../staging/cleanup.ts';
+import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './may-decide.ts';
+import { refuseDecision, refuseLateDecision, refuseUnconfigured } from './refuse-decision.ts';
 
-export interface ApproveRequest extends Approval {
+export interface ApproveRequest extends ApprovalOptions {
   readonly wait: boolean;
-  /** Hash of the pressed button, null when typed. */
+  /** Token hash of the clicked button, or null for a typed command. */
   readonly tokenHash: string | null;
 }
 
-export async function approve(call: Call, run: Run, request: ApproveRequest): Promise<void> {
-  const cluster = findCluster(call.deps, run.cluster);
-  if (cluster === undefined) return refuseUnconfigured(call, run, 'approve');
-  const reasons = reasonsAgainstApproval(call, cluster, run, request);
-  if (reasons.length > 0) return refuseDecision(call, cluster, run, reasons, 'approve');
+export async function approve(ctx: CommandContext, run: Run, request: ApproveRequest): Promise<void> {
+  const cluster = findCluster(ctx.deps, run.cluster);
+  if (cluster === undefined) return refuseUnconfigured(ctx, run, 'approve');
+  const reasons = findApprovalBlockers(ctx, cluster, run, request);
+  if (reasons.length > 0) return refuseDecision(ctx, cluster, run, reasons, 'approve');
   const renewal = findApprovalRequest(run);
-  if (renewal !== undefined) return reapprove(call, cluster, run, { ...request, renewal });
-  const broken = request.breakGlass !== null;
-  const says = { code: 'approved', run: run.id, digest: run.digest.slice(0, 12), glass: request.breakGlass } as const;
-  const { counting, lapsed } = await findStanding(call.deps, run);
-  const by = giverOf(cluster, call.person, counting, lapsed);
-  const decided = await call.deps.store.decide({
+  if (renewal !== undefined) return reapprove(ctx, cluster, run, { ...request, renewal });
+  const isBreakGlass = request.breakGlass !== null;
+  const event = { code: 'approved', run: run.id, digest: run.digest.slice(0, 12), glass: request.breakGlass } as const;
+  const { counting, lapsed } = await loadApprovalValidity(ctx.deps, run);
+  const by = getApproverIdentity(cluster, ctx.person, counting, lapsed);
+  const decided = await ctx.deps.store.decide({
     run: run.id,
     record: {
       by,
-      describedAs: describePerson(call.person),
-      at: call.deps.clock.nowMs(),
+      describedAs: formatPerson(ctx.person),
+      at: ctx.deps.clock.nowMs(),
       decision: 'approve',
       reason: request.breakGlass,
     },
-    // The store counts all that were given, and so the ones that count for nothing are asked for on top.
-    required: broken ? 1 : cluster.approvals.required + lapsed.length,
-    entries: [entryBy(call, 'approval-given', { cluster: run.cluster, run: run.id }, says)],
+    // The store counts every approval, including invalidated ones, so raise the required number to compensate.
+    required: isBreakGlass ? 1 : cluster.approvals.required + lapsed.length,
+    entries: [buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event)],
     tokenHash: request.tokenHash,
-    meta: giverMeta(run, by, call.person),
+    meta: buildApproverMeta(run, by, ctx.person),
   });
-  await answerApproval(call, cluster, decided, request);
+  await handleApprovalResult(ctx, cluster, decided, request);
 }
 
-async function answerApproval(
-  call: Call,
+async function handleApprovalResult(
+  ctx: CommandContext,
   cluster: ClusterConfig,
-  decided: Decided,
+  decided: DecisionResult,
   { wait, tokenHash }: ApproveRequest,
 ): Promise<void> {
   const { run } = decided;
   if (decided.kind !== 'recorded' && decided.kind !== 'decided') {
-    return refuseUndecided(call, cluster, decided, 'approve');
+    return refuseLateDecision(ctx, cluster, decided, 'approve');
   }
-  await showAtConsole(call, run.id);
-  await announce(call.deps, run, 'approval-given');
-  call.deps.outbox.kick();
+  await ensureConsoleCard(ctx, run.id);
+  await announceLatestEntry(ctx.deps, run, 'approval-given');
+  ctx.deps.outbox.kick();
   const isTyped = tokenHash === null;
   if (decided.kind === 'recorded') {
-    if (isTyped) await confirmDecision(call, run.id, needsAnotherWords(run.id));
+    if (isTyped) await confirmDecision(ctx, run.id, formatNeedsAnotherApproval(run.id));
     return;
   }
-  call.handles(run.id);
-  call.deps.runs.begin(run.id);
-  if (isTyped) await confirmDecision(call, run.id, startsWords(run.id, run.plan.startsAt ?? null));
-  if (wait) await waitForRun(call, run.id);
+  ctx.trackRun(run.id);
+  ctx.deps.runs.begin(run.id);
+  if (isTyped) await confirmDecision(ctx, run.id, formatApprovedAndStarting(run.id, run.plan.startsAt ?? null));
+  if (wait) await waitForRun(ctx, run.id);
 }
 
-export async function reject(call: Call, run: Run, why: string | null, tokenHash: string | null): Promise<void> {
-  const cluster = findCluster(call.deps, run.cluster);
-  if (cluster === undefined) return refuseUnconfigured(call, run, 'reject');
-  const reason = reasonAgainstRejection(call, cluster, run);
-  if (reason !== null) return refuseDecision(call, cluster, run, [reason], 'reject');
-  const decided = await call.deps.store.decide({
+export async function reject(
+  ctx: CommandContext,
+  run: Run,
+  why: string | null,
+  tokenHash: string | null,
+): Promise<void> {
+  const cluster = findCluster(ctx.deps, run.cluster);
+  if (cluster === undefined) return refuseUnconfigured(ctx, run, 'reject');
+  const reason = findRejectionBlocker(ctx, cluster, run);
+  if (reason !== null) return refuseDecision(ctx, cluster, run, [reason], 'reject');
+  const decided = await ctx.deps.store.decide({
     run: run.id,
     record: {
-      by: identityOf(cluster, principalOf(call.person)),
-      describedAs: describePerson(call.person),
-      at: call.deps.clock.nowMs(),
+      by: getCanonicalPrincipal(cluster, toPrincipal(ctx.person)),
+      describedAs: formatPerson(ctx.person),
+      at: ctx.deps.clock.nowMs(),
       decision: 'reject',
       reason: why,
     },
     required: 1,
-    entries: [entryBy(call, 'rejected', { cluster: run.cluster, run: run.id }, { code: 'rejected', run: run.id, why })],
+    entries: [
+      buildUserEntry(ctx, 'rejected', { cluster: run.cluster, run: run.id }, { code: 'rejected', run: run.id, why }),
+    ],
     tokenHash,
   });
   if (decided.kind !== 'decided') {
-    return refuseUndecided(call, cluster, decided, 'reject');
+    return refuseLateDecision(ctx, cluster, decided, 'reject');
   }
-  await showAtConsole(call, run.id);
-  await announce(call.deps, decided.run, 'rejected');
-  call.deps.outbox.kick();
-  if (tokenHash === null) await confirmDecision(call, run.id, rejectedWords(run.id));
-  await tidyStaged(call.deps);
+  await ensureConsoleCard(ctx, run.id);
+  await announceLatestEntry(ctx.deps, decided.run, 'rejected');
+  ctx.deps.outbox.kick();
+  if (tokenHash === null) await confirmDecision(ctx, run.id, formatRunRejected(run.id));
+  await cleanUpStagedFiles(ctx.deps);
 }

@@ -1,41 +1,45 @@
 /**
- * From a plan to a run that waits for its approval: its card, its buttons and its entries in one commit. Owns that a cluster takes one run
- * at a time, and what is said of the one that has it.
+ * Turns a plan into a run that awaits approval, storing its cards, buttons and timeline entries in one transaction. A
+ * cluster can have only one active run, so a second one is refused.
  */
-import type { UpgradeAside } from '../../messages/cards/brief.ts';
+import type { UpgradeCardContext } from '../../messages/cards/brief.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { takesGlass, type Plan, type Planned } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass, type Plan, type PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
-import { describePerson, principalOf } from '../../domain/policy/person.ts';
-import { newRun } from '../../domain/run/new-run.ts';
-import { isAppointed, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';
+import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import { createRun } from '../../domain/run/new-run.ts';
+import { isScheduled, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';
 import { compileStep } from '../../lxd/compile.ts';
-import { type Hold, runActiveWords, waysOutWords } from '../../messages/answers/control.ts';
-import { actionRecord } from '../context/action-token.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import { refusalOf } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { tellWhere } from '../context/card-place.ts';
-import { entryBy } from '../context/entries.ts';
-import { placesOf } from '../context/places.ts';
-import { openingHere, type Opening } from '../incident/incidents.ts';
+import {
+  type BlockingRunState,
+  formatRunAlreadyActive,
+  formatBlockingRunCommands,
+} from '../../messages/answers/control.ts';
+import { buildActionRecord } from '../context/action-token.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import { buildClusterRefusal } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { replyWithCardLink } from '../context/card-place.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { listCardAddresses } from '../context/places.ts';
+import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/incidents.ts';
 import { saveRecommendation } from './recommendation.ts';
-import { laterStartWords, startFaultWords } from '../../messages/answers/start-time.ts';
+import { formatLaterStartHint, formatStartTimeError } from '../../messages/answers/start-time.ts';
 
-export type Accepted = Extract<Planned, { kind: 'plan' }>;
+export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 
-export interface Draft {
+export interface PlanSubmission {
   readonly run: RunId;
-  readonly planned: Accepted;
+  readonly planned: AcceptedPlan;
   readonly compiled: readonly CompiledStep[];
   readonly reason: string | null;
-  /** Null for what mends nothing: then the run has cards of its own. */
-  readonly incident: Opening | null;
-  /** What an upgrade's card says besides. */
-  readonly upgrade?: UpgradeAside;
-  /** `Not recovering prod` */
-  readonly refusedAs: string;
+  /** The incident to open or join. Null if the run is not a recovery, in which case it gets top-level cards. */
+  readonly incident: IncidentDetails | null;
+  /** Extra details for the card of an upgrade. */
+  readonly upgrade?: UpgradeCardContext;
+  /** The title to use if the run is refused, such as `Not recovering prod`. */
+  readonly refusalTitle: string;
 }
 
 export function compilePlan(plan: Plan): readonly CompiledStep[] {
@@ -44,85 +48,93 @@ export function compilePlan(plan: Plan): readonly CompiledStep[] {
   );
 }
 
-/** False when another run was faster, or the start time has passed. */
-export async function draft(call: Call, cluster: ClusterConfig, drafting: Draft): Promise<boolean> {
-  const { deps } = call;
-  const { run: id, planned, reason, incident } = drafting;
-  const run = runOf(call, cluster, drafting);
-  // Probing and staging take time, so a start that was ahead when it was asked for may be over by now.
+/** Returns false, after replying, if another run was created first or the start time has passed. */
+export async function submitForApproval(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  submission: PlanSubmission,
+): Promise<boolean> {
+  const { deps } = ctx;
+  const { run: id, planned, reason, incident } = submission;
+  const run = buildRun(ctx, cluster, submission);
+  // Probing and staging take time, so a start time that was in the future at request time may have passed.
   if (run.plan.startsAt !== undefined && run.plan.startsAt <= run.createdAt) {
-    await answerProblem(call, {
+    await replyWithProblem(ctx, {
       code: 'bad-argument',
-      text: startFaultWords({ of: 'passed', at: run.plan.startsAt }),
-      next: laterStartWords(),
+      text: formatStartTimeError({ of: 'passed', at: run.plan.startsAt }),
+      next: formatLaterStartHint(),
     });
     return false;
   }
   const about = { cluster: cluster.name, run: id };
   const { recommended, alternatives } = planned;
-  const aside = drafting.upgrade === undefined ? {} : { upgrade: drafting.upgrade };
-  await saveRecommendation(deps.store, id, { recommended, alternatives, ...aside });
+  const upgradeDetails = submission.upgrade === undefined ? {} : { upgrade: submission.upgrade };
+  await saveRecommendation(deps.store, id, { recommended, alternatives, ...upgradeDetails });
   const drafted = await deps.store.draftRun({
     run,
-    ...(incident === null ? {} : { incident: openingHere(call, cluster, incident) }),
+    ...(incident === null ? {} : { incident: buildOpenIncidentRequest(ctx, cluster, incident) }),
     actions: (['approve', 'reject', 'abort'] as const).map((kind) =>
-      actionRecord(deps.tokenKey, { kind, run: id, step: null, member: null }),
+      buildActionRecord(deps.tokenKey, { kind, run: id, step: null, member: null }),
     ),
-    cards: placesOf(call, cluster).map((address) => ({
+    cards: listCardAddresses(ctx, cluster).map((address) => ({
       id: deps.ids.messageId(),
       subject: { kind: 'run', run: id },
       address,
       parent: null,
     })),
     entries: [
-      entryBy(call, 'plan-drafted', about, {
+      buildUserEntry(ctx, 'plan-drafted', about, {
         code: 'drafted',
         run: id,
         strategy: run.strategy,
         digest: run.digest.slice(0, 12),
       }),
-      entryBy(call, 'approval-asked', about, {
+      buildUserEntry(ctx, 'approval-asked', about, {
         code: 'approval-asked',
         run: id,
-        needs: takesGlass(run.plan) ? 'glass' : cluster.approvals.required,
+        needs: requiresBreakGlass(run.plan) ? 'glass' : cluster.approvals.required,
         why: reason,
       }),
     ],
   });
   if (!drafted.ok) {
-    await refuse(call, drafting.refusedAs, heldBy(cluster, drafted.error));
+    await refuse(ctx, submission.refusalTitle, activeRunRefusal(cluster, drafted.error));
     return false;
   }
   deps.outbox.kick();
-  await tellWhere(call, id);
+  await replyWithCardLink(ctx, id);
   return true;
 }
 
-function runOf({ deps, person }: Call, cluster: ClusterConfig, { run: id, planned, compiled, reason }: Draft): Run {
+function buildRun(
+  { deps, person }: CommandContext,
+  cluster: ClusterConfig,
+  { run: id, planned, compiled, reason }: PlanSubmission,
+): Run {
   const createdAt = deps.clock.nowMs();
-  // Nobody approves for a moment that is over.
-  const left = (planned.plan.startsAt ?? Infinity) - createdAt;
-  return newRun({
+  // The approval request expires no later than the scheduled start.
+  const msUntilStart = (planned.plan.startsAt ?? Infinity) - createdAt;
+  return createRun({
     id,
     plan: planned.plan,
     compiled,
-    requestedBy: principalOf(person),
-    requesterDescribedAs: describePerson(person),
+    requestedBy: toPrincipal(person),
+    requesterDescribedAs: formatPerson(person),
     reason,
     createdAt,
-    expiresMs: Math.min(cluster.approvals.expiresMs, left),
+    expiresMs: Math.min(cluster.approvals.expiresMs, msUntilStart),
     codeVersion: deps.codeVersion,
   });
 }
 
-function holdOf(holder: Run): Hold {
-  if (isPending(holder)) return 'waits';
-  if (isAppointed(holder)) return 'appointed';
-  return holder.state === 'paused' ? 'paused' : 'works';
+function getActiveRunKind(activeRun: Run): BlockingRunState {
+  if (isPending(activeRun)) return 'waits';
+  if (isScheduled(activeRun)) return 'appointed';
+  return activeRun.state === 'paused' ? 'paused' : 'works';
 }
 
-export function heldBy(cluster: ClusterConfig, holder: Run): Refusal {
-  const hold = holdOf(holder);
-  const text = runActiveWords(cluster.name, holder, hold);
-  return refusalOf(cluster, [{ code: 'run-active', text }], waysOutWords(holder.id, hold));
+export function activeRunRefusal(cluster: ClusterConfig, activeRun: Run): Refusal {
+  const hold = getActiveRunKind(activeRun);
+  const text = formatRunAlreadyActive(cluster.name, activeRun, hold);
+  return buildClusterRefusal(cluster, [{ code: 'run-active', text }], formatBlockingRunCommands(activeRun.id, hold));
 }

@@ -1,37 +1,37 @@
-/** A plan that is only shown: nothing is stored, and there is nothing to approve. */
+/** Shows a plan without storing it or requesting approval. */
 import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { digest } from '../../domain/plan/digest.ts';
-import { describePerson } from '../../domain/policy/person.ts';
+import { computePlanDigest } from '../../domain/plan/digest.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
 import type { CompiledStep } from '../../domain/run/run.ts';
-import { approvalTerms } from './approval-terms.ts';
-import type { Accepted } from './draft.ts';
-import type { Call } from '../context/command-context.ts';
-import type { Look } from '../status/inspect-cluster.ts';
+import { getApprovalTerms } from './approval-terms.ts';
+import type { AcceptedPlan } from './draft.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import type { ClusterInspection } from '../status/inspect-cluster.ts';
 
 export async function showDryRun(
-  call: Call,
+  ctx: CommandContext,
   cluster: ClusterConfig,
-  planned: Accepted,
+  planned: AcceptedPlan,
   compiled: readonly CompiledStep[],
   reason: string | null,
-  answer: Look['answer'],
+  answer: ClusterInspection['answer'],
 ): Promise<void> {
   const view = {
     run: null,
     plan: planned.plan,
     compiled,
-    digest: digest(planned.plan, compiled),
+    digest: computePlanDigest(planned.plan, compiled),
     expiresAt: null,
     recommended: planned.recommended,
     alternatives: planned.alternatives,
-    requestedBy: describePerson(call.person),
+    requestedBy: formatPerson(ctx.person),
     reason,
     approvals: [],
-    ...approvalTerms(cluster, planned.plan),
-    now: call.deps.clock.nowMs(),
+    ...getApprovalTerms(cluster, planned.plan),
+    now: ctx.deps.clock.nowMs(),
     actions: [],
   };
   const root = await answer({ message: planMessage(view), data: planData(view) });
-  await call.post({ message: planDetailMessage(view), data: null }, call.address.thread ?? root);
+  await ctx.post({ message: planDetailMessage(view), data: null }, ctx.address.thread ?? root);
 }

@@ -1,22 +1,27 @@
-/** Who is called by a card: people and groups that are named in the configuration, never anybody whom a text names. */
+/**
+ * Chooses whom a card mentions. Only users and groups from the configuration are mentioned, never names from free text.
+ */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { identityOf } from '../../domain/policy/policy.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { PlanView } from '../../chat/views/plan.ts';
-import { isInChat, limitMentions } from '../../domain/policy/person.ts';
+import { isChatPrincipal, limitMentions } from '../../domain/policy/person.ts';
 
-export function calledToIncident(cluster: ClusterConfig | undefined): readonly string[] {
+export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
   return limitMentions(cluster?.notify ?? []);
 }
 
-/** Those who may approve it; who asked for it knows already. */
-export function calledToApprove(
+/**
+ * Returns the approvers to mention, excluding the requester. Mentions come only from the configuration, never from free
+ * text.
+ */
+export function getApproverMentions(
   cluster: ClusterConfig | undefined,
   run: Pick<Run, 'requestedBy'>,
   { approvers }: Pick<PlanView, 'approvers'>,
 ): readonly string[] {
   if (cluster === undefined) return [];
-  const asker = identityOf(cluster, run.requestedBy);
-  const named = approvers.filter((one) => isInChat(one) && identityOf(cluster, one) !== asker);
-  return limitMentions(named);
+  const requester = getCanonicalPrincipal(cluster, run.requestedBy);
+  const mentions = approvers.filter((one) => isChatPrincipal(one) && getCanonicalPrincipal(cluster, one) !== requester);
+  return limitMentions(mentions);
 }

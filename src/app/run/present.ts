@@ -1,6 +1,6 @@
 /**
- * Renders what a card of the store shows, at the moment of its delivery: the approval card while a run waits for its first
- * approval, the run card after that, a line for a milestone.
+ * Renders a stored card at delivery time and chooses whom it mentions: an incident card, the approval card of a pending
+ * run, the run card after that, or a timeline entry.
  */
 import type { Action } from '../../chat/message.ts';
 import { incidentMessage, type IncidentView } from '../../chat/views/incident.ts';
@@ -12,26 +12,26 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { Rendered } from '../../ports/chat.ts';
-import type { Present } from '../../ports/present.ts';
-import { approvalTerms } from './approval-terms.ts';
-import { calledToApprove, calledToIncident } from './mentions.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { CardPresenter } from '../../ports/present.ts';
+import { getApprovalTerms } from './approval-terms.ts';
+import { getApproverMentions, getIncidentMentions } from './mentions.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { findCluster } from '../context/clusters.ts';
-import { lineActions } from '../context/line-button.ts';
-import { findStanding } from './approvers.ts';
-import { incidentActions } from '../incident/incident-actions.ts';
-import { findMemberMemory } from '../status/member-states.ts';
+import { buildCommandActions } from '../context/line-button.ts';
+import { loadApprovalValidity } from './approvers.ts';
+import { buildIncidentActions } from '../incident/incident-actions.ts';
+import { loadMemberStates } from '../status/member-states.ts';
 import { findRecommendation } from './recommendation.ts';
-import { REMINDER } from './waiting.ts';
-import { actionsOf } from './run-actions.ts';
+import { REMINDER_ACTOR } from './waiting.ts';
+import { buildRunActions } from './run-actions.ts';
 
-/** What its card will say anyway. */
+/** Marks a message as progress information, which the run or incident card will also show. */
 const INTERIM = { interim: true } as const;
 
-type PresentDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey'>;
+type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey'>;
 
-export function createPresent(deps: PresentDeps): Present {
+export function createCardRenderer(deps: RenderDeps): CardPresenter {
   return {
     async render(subject) {
       switch (subject.kind) {
@@ -42,19 +42,22 @@ export function createPresent(deps: PresentDeps): Present {
         case 'incident': {
           const incident = await deps.store.findIncident(subject.incident);
           if (incident === null) return null;
-          const message = incidentMessage(await incidentView(deps, incident));
-          const calls = incident.state === 'open' ? calledToIncident(findCluster(deps, incident.cluster)) : [];
-          return { message, data: null, calls };
+          const message = incidentMessage(await loadIncidentView(deps, incident));
+          const mentioned = incident.state === 'open' ? getIncidentMentions(findCluster(deps, incident.cluster)) : [];
+          return { message, data: null, calls: mentioned };
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
           if (entry === null) return null;
           const hasCard = entry.run !== null || entry.incident !== null;
-          const calls = await calledAgain(deps, entry);
-          // The card of a run says how it goes; what the watch found, or a person wrote, is told in its thread alone.
+          const mentioned = await loadEntryMentions(deps, entry);
+          // A run's entry is a short milestone, because the run card has the details. Monitoring findings and notes
+          // appear only here, so they are rendered in full.
           const message =
-            entry.run === null ? entryMessage(entry, offerActions(deps.tokenKey, entry)) : milestoneMessage(entry);
-          return { message, data: null, calls, ...(hasCard ? INTERIM : {}) };
+            entry.run === null
+              ? entryMessage(entry, buildUpdateActions(deps.tokenKey, entry))
+              : milestoneMessage(entry);
+          return { message, data: null, calls: mentioned, ...(hasCard ? INTERIM : {}) };
         }
         default:
           return assertNever(subject);
@@ -63,74 +66,89 @@ export function createPresent(deps: PresentDeps): Present {
   };
 }
 
-/** What the watch offers is planned with one press. */
-function offerActions(key: string, { cluster, says }: TimelineEntry): readonly Action[] {
+/** Adds a "Plan upgrade" button to an entry that announces an available update. */
+function buildUpdateActions(key: string, { cluster, says }: TimelineEntry): readonly Action[] {
   if (cluster === null || says?.some(({ code }) => code === 'offer') !== true) return [];
-  return lineActions(key, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
+  return buildCommandActions(key, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
 
-/** A reminder calls those who may approve, as long as that is waited for; an incident that got worse calls whom it called before. */
-async function calledAgain(deps: PresentDeps, entry: TimelineEntry): Promise<readonly string[]> {
+/**
+ * Returns the mentions for a timeline entry. A reminder mentions the approvers while approval is still pending, and an
+ * escalated incident mentions the cluster's `notify` list again.
+ */
+async function loadEntryMentions(deps: RenderDeps, entry: TimelineEntry): Promise<readonly string[]> {
   if (entry.kind === 'incident-worsened' && entry.cluster !== null) {
-    return calledToIncident(findCluster(deps, entry.cluster));
+    return getIncidentMentions(findCluster(deps, entry.cluster));
   }
-  const isReminder = entry.kind === 'approval-asked' && entry.actor === REMINDER;
+  const isReminder = entry.kind === 'approval-asked' && entry.actor === REMINDER_ACTOR;
   const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;
   if (!(isReminder || asksAgain) || entry.run === null) return [];
   const run = await deps.store.findRun(entry.run);
   const cluster = run === null ? undefined : findCluster(deps, run.cluster);
   if (run === null || (run.state !== 'awaiting-approval' && findApprovalRequest(run) === undefined)) return [];
-  return calledToApprove(cluster, run, approvalTerms(cluster, run.plan));
+  return getApproverMentions(cluster, run, getApprovalTerms(cluster, run.plan));
 }
 
-async function renderRun(deps: PresentDeps, run: Run): Promise<Rendered> {
+async function renderRun(deps: RenderDeps, run: Run): Promise<RenderedMessage> {
   if (!isPending(run)) {
-    const message = runMessage({ run, now: deps.clock.nowMs(), actions: actionsOf(deps.tokenKey, run) });
+    const message = runMessage({ run, now: deps.clock.nowMs(), actions: buildRunActions(deps.tokenKey, run) });
     return { message, data: runData(run), ...(run.state === 'running' ? INTERIM : {}) };
   }
-  const view = await planViewOf(deps, run);
-  const calls = calledToApprove(findCluster(deps, run.cluster), run, view);
-  return { message: planMessage(view), data: run.approvals.length === 0 ? planData(view) : runData(run), calls };
-}
-
-/** With the recovery that is under way, its buttons are those of the incident: one card has what is needed now. */
-async function incidentView(deps: PresentDeps, incident: Incident): Promise<IncidentView> {
-  const newest = incident.runs.at(-1);
-  const found = newest === undefined ? null : await deps.store.findRun(newest);
-  const run = found === null || isEnded(found.state) ? null : found;
-  const memory = await findMemberMemory(deps.store, incident.cluster);
-  // A run that succeeded has seen every member serve, after the last look saw what was wrong.
-  const isOutdated = found?.state === 'succeeded' && (found.endedAt ?? 0) > (memory?.at ?? 0);
+  const view = await loadPlanView(deps, run);
+  const mentioned = getApproverMentions(findCluster(deps, run.cluster), run, view);
   return {
-    incident,
-    standings: isOutdated ? [] : Object.entries(memory?.states ?? {}).map(([member, state]) => ({ member, state })),
-    run,
-    plan: run !== null && isPending(run) ? await planViewOf(deps, run) : null,
-    now: deps.clock.nowMs(),
-    actions: run === null ? incidentActions(deps.tokenKey, incident) : actionsOf(deps.tokenKey, run),
+    message: planMessage(view),
+    data: run.approvals.length === 0 ? planData(view) : runData(run),
+    calls: mentioned,
   };
 }
 
-/** Also what does not count any more stands there, so that the next one knows why their approval is needed. */
-export async function planViewOf(deps: PresentDeps, run: Run): Promise<PlanView> {
-  const said = await findRecommendation(deps.store, run.id);
+/**
+ * While a recovery is active, the incident card shows that run's buttons, so that the next action is always on one
+ * card.
+ */
+async function loadIncidentView(deps: RenderDeps, incident: Incident): Promise<IncidentView> {
+  const newest = incident.runs.at(-1);
+  const newestRun = newest === undefined ? null : await deps.store.findRun(newest);
+  const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
+  const snapshot = await loadMemberStates(deps.store, incident.cluster);
+  // Hide member states from before a successful run, which has since verified that every member is online.
+  const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
+  return {
+    incident,
+    memberStates: isOutdated
+      ? []
+      : Object.entries(snapshot?.states ?? {}).map(([member, state]) => ({ member, state })),
+    run,
+    plan: run !== null && isPending(run) ? await loadPlanView(deps, run) : null,
+    now: deps.clock.nowMs(),
+    actions: run === null ? buildIncidentActions(deps.tokenKey, incident) : buildRunActions(deps.tokenKey, run),
+  };
+}
+
+/**
+ * Builds the view for the approval card. It includes invalidated approvals, so that approvers can see why another one
+ * is needed.
+ */
+export async function loadPlanView(deps: RenderDeps, run: Run): Promise<PlanView> {
+  const recommendation = await findRecommendation(deps.store, run.id);
   const cluster = findCluster(deps, run.cluster);
-  const { counting, lapsed } = await findStanding(deps, run);
+  const { counting, lapsed } = await loadApprovalValidity(deps, run);
   return {
     run: run.id,
     plan: run.plan,
     compiled: run.compiled,
     digest: run.digest,
     expiresAt: run.expiresAt,
-    recommended: said.recommended,
-    alternatives: said.alternatives,
-    ...(said.upgrade === undefined ? {} : { upgrade: said.upgrade }),
+    recommended: recommendation.recommended,
+    alternatives: recommendation.alternatives,
+    ...(recommendation.upgrade === undefined ? {} : { upgrade: recommendation.upgrade }),
     requestedBy: run.requesterDescribedAs,
     reason: run.reason,
     approvals: counting,
     lapsed,
-    ...approvalTerms(cluster, run.plan),
+    ...getApprovalTerms(cluster, run.plan),
     now: deps.clock.nowMs(),
-    actions: actionsOf(deps.tokenKey, run),
+    actions: buildRunActions(deps.tokenKey, run),
   };
 }

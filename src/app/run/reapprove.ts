@@ -1,72 +1,90 @@
-/** `approve` for a paused run that needs another approval. Once it has enough, the retry that was refused is carried out. */
+/**
+ * Implements `approve` for a paused run that needs to be approved again. Once it has enough approvals, the retry that
+ * was refused is executed.
+ */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { describePerson, principalOf } from '../../domain/policy/person.ts';
-import { identityOf } from '../../domain/policy/policy.ts';
-import { pauseReasons } from '../../domain/run/admission.ts';
-import { nextVerdict, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { approvedAlreadyWords, needsAnotherWords, reapprovedWords } from '../../messages/answers/decisions.ts';
-import type { Call } from '../context/command-context.ts';
-import { showAtConsole } from '../context/card-place.ts';
-import { entryBy } from '../context/entries.ts';
-import { checkApprovals, findStanding, saveRenewalGiver } from './approvers.ts';
-import { announce } from '../context/milestones.ts';
+import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { listPauseReasons } from '../../domain/run/admission.ts';
+import { buildDecisionPrompt, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import {
+  formatAlreadyApproved,
+  formatNeedsAnotherApproval,
+  formatReapproved,
+} from '../../messages/answers/decisions.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { ensureConsoleCard } from '../context/card-place.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { checkApprovals, loadApprovalValidity, saveRenewalApprover } from './approvers.ts';
+import { announceLatestEntry } from '../context/milestones.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
 
 interface Reapproval {
-  readonly renewal: RunSays<'approve-again'>;
+  readonly renewal: RunEvent<'approve-again'>;
   readonly breakGlass: string | null;
   readonly wait: boolean;
 }
 
-/** The caller has checked that this person may approve the run now. */
-export async function reapprove(call: Call, cluster: ClusterConfig, run: Run, request: Reapproval): Promise<void> {
-  const { deps } = call;
+/** The caller must have checked that the user may approve the run. */
+export async function reapprove(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  run: Run,
+  request: Reapproval,
+): Promise<void> {
+  const { deps } = ctx;
   const { renewal, breakGlass } = request;
   const scope = renewal.isLeaseLost ? 'renewed' : 'all';
-  const by = identityOf(cluster, principalOf(call.person));
-  const { counting } = await findStanding(deps, run, scope);
-  const isShort = counting.length < cluster.approvals.required;
-  if (breakGlass === null && isShort && counting.some((one) => identityOf(cluster, one.by) === by)) {
-    const reason = { code: 'already-decided', text: approvedAlreadyWords(run.id) } as const;
-    return refuseDecision(call, cluster, run, [reason], 'approve');
+  const by = getCanonicalPrincipal(cluster, toPrincipal(ctx.person));
+  const { counting } = await loadApprovalValidity(deps, run, scope);
+  const needsMore = counting.length < cluster.approvals.required;
+  if (breakGlass === null && needsMore && counting.some((one) => getCanonicalPrincipal(cluster, one.by) === by)) {
+    const reason = { code: 'already-decided', text: formatAlreadyApproved(run.id) } as const;
+    return refuseDecision(ctx, cluster, run, [reason], 'approve');
   }
-  await recordApproval(call, run, { by, reason: breakGlass });
+  await recordApproval(ctx, run, { by, reason: breakGlass });
   const isApproved = (await checkApprovals(deps, run, scope)).shortfall === null;
   const { retry } = renewal;
-  if (isApproved && retry === null) await offerResume(call, run);
+  if (isApproved && retry === null) await markReadyToResume(ctx, run);
   deps.outbox.kick();
-  const words = isApproved ? reapprovedWords(run.id, { resumes: retry !== null }) : needsAnotherWords(run.id);
+  const summary = isApproved
+    ? formatReapproved(run.id, { resumes: retry !== null })
+    : formatNeedsAnotherApproval(run.id);
   const next = isApproved && retry === null ? [nextCommand(`resume ${run.id} retry`)] : [];
-  await call.tell({ message: message(words, 'neutral', [text(words), ...next]), data: null });
-  if (isApproved && retry !== null) await resumeRun(call, { run: run.id, verdict: 'retry', ...retry }, request);
+  await ctx.replyPrivately({ message: message(summary, 'neutral', [text(summary), ...next]), data: null });
+  if (isApproved && retry !== null) await resumeRun(ctx, { run: run.id, verdict: 'retry', ...retry }, request);
 }
 
 async function recordApproval(
-  call: Call,
+  ctx: CommandContext,
   run: Run,
   { by, reason }: Pick<ApprovalRecord, 'by' | 'reason'>,
 ): Promise<void> {
-  const { deps, person } = call;
-  const says = { code: 'reapproved', run: run.id, digest: run.digest.slice(0, 12), by, glass: reason } as const;
-  const entry = entryBy(call, 'approval-given', { cluster: run.cluster, run: run.id }, says);
+  const { deps, person } = ctx;
+  const event = { code: 'reapproved', run: run.id, digest: run.digest.slice(0, 12), by, glass: reason } as const;
+  const entry = buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event);
   const at = entry.happenedAt;
-  await saveRenewalGiver(
+  await saveRenewalApprover(
     deps,
     run,
-    { by, describedAs: describePerson(person), at, decision: 'approve', reason },
+    { by, describedAs: formatPerson(person), at, decision: 'approve', reason },
     person,
   );
   await deps.store.appendTimeline([entry], at);
-  await showAtConsole(call, run.id);
-  await announce(deps, run, 'approval-given');
+  await ensureConsoleCard(ctx, run.id);
+  await announceLatestEntry(deps, run, 'approval-given');
 }
 
-/** Nobody has asked for a retry yet, so the card goes back to offering the choice. */
-async function offerResume({ deps }: Call, run: Run): Promise<void> {
-  const explanation: readonly RunSays[] = [{ code: 'ready-to-resume' }, ...pauseReasons(run), nextVerdict(run)];
+/** No retry has been requested yet, so the card shows the resume buttons again. */
+async function markReadyToResume({ deps }: CommandContext, run: Run): Promise<void> {
+  const explanation: readonly RunEvent[] = [
+    { code: 'ready-to-resume' },
+    ...listPauseReasons(run),
+    buildDecisionPrompt(run),
+  ];
   const at = deps.clock.nowMs();
   await deps.store.changeState({ run: run.id, from: ['paused'], to: 'paused', at, explanation, entries: [] });
 }

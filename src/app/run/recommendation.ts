@@ -1,40 +1,40 @@
 /**
- * What the planner said beside the plan (is it the recommended one, why not the others), kept so that the approval card can be
- * rendered at any delivery. Written before the run is drafted; one without a run means nothing.
+ * Stores the planner's notes on a plan (whether it is recommended, and the alternatives), so that the approval card can
+ * be rendered at any time. The record is written before the run, and is ignored if the run is never created.
  */
 import { z } from 'zod';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { UpgradeAside } from '../../messages/cards/brief.ts';
+import type { UpgradeCardContext } from '../../messages/cards/brief.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
 import { STRATEGIES } from '../../domain/strategies/index.ts';
 import type { Store } from '../../ports/store.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { MEMBER, readableItems } from '../context/stored.ts';
+import { STORED_MEMBER, lenientArray } from '../context/stored.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
-  /** Only of an upgrade. */
-  readonly upgrade?: UpgradeAside;
+  /** Present only for upgrades. */
+  readonly upgrade?: UpgradeCardContext;
 }
 
-const SESSION = z.object({ member: MEMBER, user: z.string(), command: z.string() });
+const SESSION = z.object({ member: STORED_MEMBER, user: z.string(), command: z.string() });
 const RECOMMENDATION = z.object({
   recommended: z.boolean(),
-  alternatives: readableItems(z.object({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: z.string() })),
+  alternatives: lenientArray(z.object({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: z.string() })),
   upgrade: z.object({ sessions: z.array(SESSION), lastGapMs: z.number().nullable() }).exactOptional(),
 });
 
-const NOTHING: Recommendation = { recommended: false, alternatives: [] };
+const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };
 
-export async function saveRecommendation(store: Store, run: RunId, said: Recommendation): Promise<void> {
-  await store.setMeta(keyOf(run), JSON.stringify(said));
+export async function saveRecommendation(store: Store, run: RunId, recommendation: Recommendation): Promise<void> {
+  await store.setMeta(metaKey(run), JSON.stringify(recommendation));
 }
 
 export async function findRecommendation(store: Store, run: RunId): Promise<Recommendation> {
-  return RECOMMENDATION.safeParse(parseJson(await store.getMeta(keyOf(run)))).data ?? NOTHING;
+  return RECOMMENDATION.safeParse(parseJson(await store.getMeta(metaKey(run)))).data ?? NO_RECOMMENDATION;
 }
 
-function keyOf(run: RunId): string {
+function metaKey(run: RunId): string {
   return `offer:${run}`;
 }

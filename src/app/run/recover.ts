@@ -1,10 +1,10 @@
 /**
- * `recover`: a fresh look, then a plan or a refusal; a plan is drafted in one commit with its approval card and its buttons. Runs
- * nothing: that takes an approval.
+ * Implements `recover`: probes the cluster and produces a plan or a refusal. The plan is stored with its approval card,
+ * or only shown with `--dry-run`. Nothing is executed until it is approved.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { requireRunId } from '../../domain/common/ids.ts';
-import { type Answer, refusalCodesOf } from '../../domain/planner/answer.ts';
+import { type PlannerResult, listRefusalCodes } from '../../domain/planner/answer.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
 import { diagnose } from '../../domain/diagnosis/index.ts';
@@ -12,45 +12,45 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { holdersOf, withoutHolders, type TakenOver } from '../../domain/plan/take-over.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
-import { needsRollbackWords } from '../../messages/answers/undo.ts';
-import { plannedInWords } from '../../messages/planned.ts';
+import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import { formatOfRequiresRollback } from '../../messages/answers/undo.ts';
+import { formatPlannerResult } from '../../messages/planned.ts';
 import { refuse, renderRefusal } from '../context/answer.ts';
-import { refusalOf, refusedRole } from '../context/authorise.ts';
-import { compilePlan, draft, heldBy } from './draft.ts';
-import type { Call } from '../context/command-context.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/authorise.ts';
+import { compilePlan, submitForApproval, activeRunRefusal } from './draft.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/clusters.ts';
-import { entryBy } from '../context/entries.ts';
-import { lookAt, type Look } from '../status/inspect-cluster.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
 import { findRecommendation } from './recommendation.ts';
 import { ok } from '../../domain/common/result.ts';
-import { expireOld } from './visible-runs.ts';
-import { startTimeOf } from './start-time.ts';
-import { findUndo } from './undo.ts';
-import { lxd } from '../../domain/common/rich-text.ts';
+import { expireOverdueRuns } from './visible-runs.ts';
+import { resolveStartTime } from './start-time.ts';
+import { findRollbackTarget } from './undo.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
 import { showDryRun } from './dry-run.ts';
-import { openingFor } from '../incident/incidents.ts';
+import { buildIncidentDetails } from '../incident/incidents.ts';
 
 export interface RecoverRequest {
   readonly strategy: Strategy | null;
-  /** The run to undo, with strategy `rollback`; id or its beginning. */
+  /** ID or ID prefix of the run to undo with the `rollback` strategy. */
   readonly of: string | null;
-  /** The version or revision to go to. */
+  /** The target version or revision. */
   readonly to: string | null;
   readonly instances: 'keep' | 'stop';
-  /** When it is to begin, as typed; null with its approval. */
+  /** The start time as typed, or null to start on approval. */
   readonly at: string | null;
   readonly reason: string | null;
   readonly dryRun: boolean;
-  /** From another installation that holds the cluster. Where none does it asks for nothing more. */
+  /** Take over the lock from another Lockstep installation. Has no effect if no other installation holds it. */
   readonly takeOver: boolean;
 }
 
-/** What the button "Draft recovery" asks for. */
-export const RECOMMENDED: RecoverRequest = {
+/** The request that the "Plan recovery" button sends. */
+export const DEFAULT_RECOVER_REQUEST: RecoverRequest = {
   strategy: null,
   of: null,
   to: null,
@@ -61,12 +61,12 @@ export const RECOMMENDED: RecoverRequest = {
   takeOver: false,
 };
 
-/** As it was asked for then: what was recommended is left to the planner again. */
-export async function recoverAgain(call: Call, { id, cluster, strategy, plan, reason }: Run): Promise<void> {
-  const { recommended } = await findRecommendation(call.deps.store, id);
+/** Plans again from a run's original request. If the run used the recommended strategy, the planner chooses again. */
+export async function recoverAgain(ctx: CommandContext, { id, cluster, strategy, plan, reason }: Run): Promise<void> {
+  const { recommended } = await findRecommendation(ctx.deps.store, id);
   const to = plan.to ?? null;
   const of = plan.undoes?.run ?? null;
-  return recover(call, requireCluster(call.deps, cluster), {
+  return recover(ctx, requireCluster(ctx.deps, cluster), {
     strategy: recommended && to === null && of === null ? null : strategy,
     of,
     to,
@@ -78,31 +78,31 @@ export async function recoverAgain(call: Call, { id, cluster, strategy, plan, re
   });
 }
 
-interface Decision {
-  readonly decided: Answer;
-  readonly holders: readonly TakenOver[];
+interface PlanningResult {
+  readonly decided: PlannerResult;
+  readonly holders: readonly PreemptedRun[];
 }
 
-export async function recover(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
-  const { deps } = call;
-  const title = notDone('recover', cluster.name);
-  const refusal = await refusalBeforeLook(call, cluster, request);
-  if (refusal !== null) return refuse(call, title, refusal);
-  const undo = request.of === null ? ok(null) : await findUndo(call, cluster, request.of);
+export async function recover(ctx: CommandContext, cluster: ClusterConfig, request: RecoverRequest): Promise<void> {
+  const { deps } = ctx;
+  const title = formatRefusedActionTitle('recover', cluster.name);
+  const refusal = await checkBeforeProbe(ctx, cluster, request);
+  if (refusal !== null) return refuse(ctx, title, refusal);
+  const undo = request.of === null ? ok(null) : await findRollbackTarget(ctx, cluster, request.of);
   if (!undo.ok) {
-    await call.tell(undo.error);
+    await ctx.replyPrivately(undo.error);
     return;
   }
-  const startsAt = startTimeOf({ cluster, at: request.at, now: deps.clock.nowMs() });
+  const startsAt = resolveStartTime({ cluster, at: request.at, now: deps.clock.nowMs() });
   if (!startsAt.ok) {
-    await call.tell(startsAt.error);
+    await ctx.replyPrivately(startsAt.error);
     return;
   }
   const run = requireRunId(deps.ids.runId());
-  const planFrom = async (probed: ProbeResult): Promise<Decision> => {
-    const { holders, ...seen } = await seenFor(call, cluster, probed, request);
+  const planFrom = async (probed: ProbeResult): Promise<PlanningResult> => {
+    const { holders, ...snapshot } = await loadPlanningSnapshot(ctx, cluster, probed, request);
     const input: PlanInput = {
-      ...seen,
+      ...snapshot,
       cluster,
       releases: deps.releases,
       strategy: request.strategy,
@@ -112,13 +112,13 @@ export async function recover(call: Call, cluster: ClusterConfig, request: Recov
       confirmStop: 'at-approval',
       run: request.dryRun ? null : run,
     };
-    return { holders, decided: planRecovery(input, VERBS) };
+    return { holders, decided: planRecovery(input, STEP_TYPES) };
   };
-  const policy = planningPolicy(async (probed) => refusalCodesOf((await planFrom(probed)).decided));
-  const look = await lookAt(call, cluster, policy);
-  const { holders, decided } = await planFrom(look);
-  const answer = plannedInWords(decided);
-  if (answer.kind === 'refusal') return refusePlan(call, cluster, answer.refusal, look.answer);
+  const policy = planningPolicy(async (probed) => listRefusalCodes((await planFrom(probed)).decided));
+  const inspection = await inspectCluster(ctx, cluster, policy);
+  const { holders, decided } = await planFrom(inspection);
+  const answer = formatPlannerResult(decided);
+  if (answer.kind === 'refusal') return refusePlan(ctx, cluster, answer.refusal, inspection.answer);
   const plan: Plan = {
     ...answer.plan,
     ...(holders.length === 0 ? {} : { takesOver: holders }),
@@ -126,43 +126,62 @@ export async function recover(call: Call, cluster: ClusterConfig, request: Recov
   };
   const planned = { ...answer, plan };
   const compiled = compilePlan(planned.plan);
-  if (request.dryRun) return showDryRun(call, cluster, planned, compiled, request.reason, look.answer);
-  await look.leave();
-  const incident = openingFor(look.diagnosis);
-  await draft(call, cluster, { run, planned, compiled, reason: request.reason, incident, refusedAs: title });
+  if (request.dryRun) return showDryRun(ctx, cluster, planned, compiled, request.reason, inspection.answer);
+  await inspection.closeProgress();
+  const incident = buildIncidentDetails(inspection.diagnosis);
+  await submitForApproval(ctx, cluster, {
+    run,
+    planned,
+    compiled,
+    reason: request.reason,
+    incident,
+    refusalTitle: title,
+  });
 }
 
-/** With `--take-over` as it will be once the other installation's marker has given way. */
-async function seenFor(
-  { deps }: Call,
+/**
+ * Returns the observation and diagnosis to plan from. With `--take-over`, they are computed as if the other
+ * installation's locks were already removed.
+ */
+async function loadPlanningSnapshot(
+  { deps }: CommandContext,
   cluster: ClusterConfig,
   { observation, diagnosis }: ProbeResult,
   { takeOver }: RecoverRequest,
-): Promise<Pick<PlanInput, 'observation' | 'diagnosis'> & { readonly holders: readonly TakenOver[] }> {
-  const isHeld = diagnosis.findings.some(({ kind }) => kind === 'held-elsewhere');
-  if (!takeOver || !isHeld) return { observation, diagnosis, holders: [] };
-  const holders = holdersOf(observation, (await deps.markers?.traces(cluster)) ?? []);
-  const after = withoutHolders(observation, holders);
+): Promise<Pick<PlanInput, 'observation' | 'diagnosis'> & { readonly holders: readonly PreemptedRun[] }> {
+  const isLocked = diagnosis.findings.some(({ kind }) => kind === 'held-elsewhere');
+  if (!takeOver || !isLocked) return { observation, diagnosis, holders: [] };
+  const holders = listLockOwners(observation, (await deps.lockHolders?.readArtifacts(cluster)) ?? []);
+  const after = withoutPreemptedLocks(observation, holders);
   return { observation: after, diagnosis: diagnose(after, deps.releases), holders };
 }
 
-async function refusePlan(call: Call, cluster: ClusterConfig, refusal: Refusal, answer: Look['answer']): Promise<void> {
-  const says = { code: 'plan-refused', reasons: refusal.reasons.map(({ code }) => code) } as const;
-  await call.deps.store.appendTimeline(
-    [entryBy(call, 'plan-refused', { cluster: cluster.name, run: null }, says)],
-    call.deps.clock.nowMs(),
+async function refusePlan(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  refusal: Refusal,
+  answer: ClusterInspection['answer'],
+): Promise<void> {
+  const event = { code: 'plan-refused', reasons: refusal.reasons.map(({ code }) => code) } as const;
+  await ctx.deps.store.appendTimeline(
+    [buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, event)],
+    ctx.deps.clock.nowMs(),
   );
-  await answer(renderRefusal(notDone('recover', cluster.name), refusal));
+  await answer(renderRefusal(formatRefusedActionTitle('recover', cluster.name), refusal));
 }
 
-/** What speaks against the request before any member is asked. */
-async function refusalBeforeLook(call: Call, cluster: ClusterConfig, request: RecoverRequest): Promise<Refusal | null> {
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return role;
-  await expireOld(call);
-  const holder = request.dryRun ? null : await call.deps.store.findActiveRun(cluster.name);
-  if (holder !== null) return heldBy(cluster, holder);
+/** Returns a refusal if the request can be rejected without probing any member. */
+async function checkBeforeProbe(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  request: RecoverRequest,
+): Promise<Refusal | null> {
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return roleRefusal;
+  await expireOverdueRuns(ctx);
+  const activeRun = request.dryRun ? null : await ctx.deps.store.findActiveRun(cluster.name);
+  if (activeRun !== null) return activeRunRefusal(cluster, activeRun);
   if (request.of === null || request.strategy === 'rollback') return null;
-  const reason = { code: 'strategy-not-available', text: needsRollbackWords() } as const;
-  return refusalOf(cluster, [reason], lxd('help recover'));
+  const reason = { code: 'strategy-not-available', text: formatOfRequiresRollback() } as const;
+  return buildClusterRefusal(cluster, [reason], lxdCommand('help recover'));
 }

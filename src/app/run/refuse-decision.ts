@@ -1,63 +1,72 @@
-/** The answers to an approval or a rejection that does not count. */
+/** Replies to denied decisions on a run, and records the attempts in the timeline and the run's thread. */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { againCommand } from '../../messages/cards/values.ts';
+import { buildReplanCommand } from '../../messages/cards/values.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { Decided } from '../../ports/store.ts';
+import type { DecisionResult } from '../../ports/store.ts';
 import {
-  approvedAlreadyWords,
-  approveWithWords,
-  configureAgainWords,
-  unconfiguredWords,
-  undecidableWords,
+  formatAlreadyApproved,
+  buildApproveCommand,
+  formatReconfigureHint,
+  formatClusterNotConfigured,
+  formatNotAwaitingApproval,
 } from '../../messages/answers/decisions.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
 import { refuse } from '../context/answer.ts';
-import { refusalOf } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import { buildClusterRefusal } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { recordRefusal } from '../context/refused-attempt.ts';
-import { type Phrase, lxd } from '../../domain/common/rich-text.ts';
+import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 
-type Act = 'approve' | 'reject';
+type DecisionKind = 'approve' | 'reject';
 
-/** The button stays good for those who may. */
+/** Records and refuses the decision. The button remains valid for authorized users. */
 export async function refuseDecision(
-  call: Call,
+  ctx: CommandContext,
   cluster: ClusterConfig,
   run: Run,
   reasons: readonly RefusalReason[],
-  act: Act,
+  action: DecisionKind,
 ): Promise<void> {
-  const next = nextAfter(run, reasons[0]);
-  await recordRefusal(call, run, act, reasons);
-  await refuse(call, notDone(act, run.id), refusalOf(cluster, reasons, next));
+  const next = suggestNextCommand(run, reasons[0]);
+  await recordRefusal(ctx, run, action, reasons);
+  await refuse(ctx, formatRefusedActionTitle(action, run.id), buildClusterRefusal(cluster, reasons, next));
 }
 
-function nextAfter(run: Run, reason: RefusalReason | undefined): Phrase | undefined {
+function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichText | undefined {
   const code = reason?.code;
-  if (code === 'confirm-stop') return approveWithWords(run.id, { stops: run.plan.instancesStopped });
-  if (code === 'break-glass-required') return approveWithWords(run.id, 'glass');
-  if (code === 'expired' || code === 'stale') return lxd(againCommand(run));
-  if (code === 'already-decided') return lxd(`runs ${run.id}`);
+  if (code === 'confirm-stop') return buildApproveCommand(run.id, { stops: run.plan.instancesStopped });
+  if (code === 'break-glass-required') return buildApproveCommand(run.id, 'glass');
+  if (code === 'expired' || code === 'stale') return lxdCommand(buildReplanCommand(run));
+  if (code === 'already-decided') return lxdCommand(`runs ${run.id}`);
   return undefined;
 }
 
-/** The store did not take the decision: somebody was faster, or the time was over. */
-export function refuseUndecided(call: Call, cluster: ClusterConfig, { kind, run }: Decided, act: Act): Promise<void> {
+/** Replies when the store rejected the decision, because the run was already decided or has expired. */
+export function refuseLateDecision(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  { kind, run }: DecisionResult,
+  action: DecisionKind,
+): Promise<void> {
   const reason: RefusalReason =
     kind === 'expired'
-      ? { code: 'expired', text: undecidableWords({ ...run, state: 'expired' }) }
+      ? { code: 'expired', text: formatNotAwaitingApproval({ ...run, state: 'expired' }) }
       : {
           code: 'already-decided',
-          text: kind === 'already-by-you' ? approvedAlreadyWords(run.id) : undecidableWords(run),
+          text: kind === 'already-by-you' ? formatAlreadyApproved(run.id) : formatNotAwaitingApproval(run),
         };
-  return refuse(call, notDone(act, run.id), refusalOf(cluster, [reason], lxd(`runs ${run.id}`)));
+  return refuse(
+    ctx,
+    formatRefusedActionTitle(action, run.id),
+    buildClusterRefusal(cluster, [reason], lxdCommand(`runs ${run.id}`)),
+  );
 }
 
-export function refuseUnconfigured(call: Call, run: Run, act: Act): Promise<void> {
-  return refuse(call, notDone(act, run.id), {
+export function refuseUnconfigured(ctx: CommandContext, run: Run, action: DecisionKind): Promise<void> {
+  return refuse(ctx, formatRefusedActionTitle(action, run.id), {
     cluster: run.cluster,
-    reasons: [{ code: 'not-allowed', text: unconfiguredWords(run.cluster) }],
-    next: configureAgainWords(),
+    reasons: [{ code: 'not-allowed', text: formatClusterNotConfigured(run.cluster) }],
+    next: formatReconfigureHint(),
   });
 }

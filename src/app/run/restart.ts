@@ -1,9 +1,9 @@
 /**
- * A start of Lockstep, on record where it matters: for a cluster whose incident is open, or whose run was under way. Elsewhere
- * nothing was going on that a restart could have touched.
+ * Records a start of Lockstep in the timeline of each cluster that has an open incident or a running or paused run. A
+ * restart cannot affect the other clusters.
  */
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { runWords } from '../../messages/runs/run.ts';
+import { formatRunEvents } from '../../messages/runs/run.ts';
 import type { AppDeps } from '../context/deps.ts';
 
 export async function recordRestart(
@@ -16,8 +16,8 @@ export async function recordRestart(
     const isInvolved =
       (await store.findOpenIncident(name)) !== null || run?.state === 'running' || run?.state === 'paused';
     if (!isInvolved) continue;
-    const known = run === null ? null : { id: run.id, state: run.state };
-    const says = [{ code: 'lockstep-started', version: codeVersion, run: known }] as const;
+    const runState = run === null ? null : { id: run.id, state: run.state };
+    const events = [{ code: 'lockstep-started', version: codeVersion, run: runState }] as const;
     entries.push({
       happenedAt: clock.nowMs(),
       kind: 'lockstep-started',
@@ -26,9 +26,9 @@ export async function recordRestart(
       incident: null,
       member: null,
       actor: 'lockstep',
-      text: runWords(says),
+      text: formatRunEvents(events),
       evidence: null,
-      says,
+      says: events,
     });
   }
   await store.appendTimeline(entries, clock.nowMs());

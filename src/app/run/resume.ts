@@ -1,25 +1,29 @@
-/** Asks the engine to resume a paused run, and tells the person who asked if the admission check refuses it. */
+/** Asks the engine to resume a paused run, and replies with a refusal if the admission check fails. */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
-import { nextStepWords, runWords } from '../../messages/runs/run.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import { formatRunNextSteps, formatRunEvents } from '../../messages/runs/run.ts';
 import { refuse } from '../context/answer.ts';
-import type { Call } from '../context/command-context.ts';
-import type { Runs } from '../context/deps.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import type { RunControl } from '../context/deps.ts';
 import { waitForRun } from '../context/wait.ts';
 
 export async function resumeRun(
-  call: Call,
-  request: Parameters<Runs['resume']>[0],
+  ctx: CommandContext,
+  request: Parameters<RunControl['resume']>[0],
   { wait }: { readonly wait: boolean },
 ): Promise<void> {
-  call.handles(request.run);
-  const run = await call.deps.runs.resume(request);
-  call.deps.outbox.kick();
+  ctx.trackRun(request.run);
+  const run = await ctx.deps.runs.resume(request);
+  ctx.deps.outbox.kick();
   const refusal = run.state === 'paused' ? run.explanation?.find((says) => says.code === 'not-resumed') : undefined;
   if (refusal !== undefined) {
     const code = findApprovalRequest(run) === undefined ? 'not-admitted' : 'approval-required';
-    const reasons = [{ code, text: runWords(refusal.why) }] as const;
-    return refuse(call, notDone('resume', run.id), { cluster: run.cluster, reasons, next: nextStepWords(run) });
+    const reasons = [{ code, text: formatRunEvents(refusal.why) }] as const;
+    return refuse(ctx, formatRefusedActionTitle('resume', run.id), {
+      cluster: run.cluster,
+      reasons,
+      next: formatRunNextSteps(run),
+    });
   }
-  if (wait) await waitForRun(call, run.id);
+  if (wait) await waitForRun(ctx, run.id);
 }

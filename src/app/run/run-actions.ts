@@ -1,14 +1,14 @@
-/** The buttons that a run offers in its present state, and what a pressed one means. */
+/** The buttons that a run shows in its current state, and the action behind each token. */
 import type { Action } from '../../chat/message.ts';
-import { againCommand } from '../../messages/cards/values.ts';
-import { takesGlass } from '../../domain/plan/plan.ts';
+import { buildReplanCommand } from '../../messages/cards/values.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import {
-  isAppointed,
+  isScheduled,
   isEnded,
   isPending,
-  openSteps,
-  takesVerdict,
+  listOpenSteps,
+  acceptsDecision,
   type Run,
   type RunState,
   type StepRecord,
@@ -17,30 +17,33 @@ import {
   acceptConfirm,
   acceptLabel,
   approveConfirm,
-  breakGlassAsk,
-  callOffConfirm,
-  callOffLabel,
+  breakGlassPrompt,
+  cancelConfirm,
+  cancelLabel,
   doneConfirm,
   doneLabel,
-  draftAgainLabel,
+  planAgainLabel,
   retryLabel,
-  stopConfirm,
-  stopLabel,
+  abortConfirm,
+  abortLabel,
 } from '../../messages/answers/buttons.ts';
-import { lineActions, type LineButton } from '../context/line-button.ts';
-import { tokenOf, type ActionMeaning } from '../context/action-token.ts';
+import { buildCommandActions, type CommandButton } from '../context/line-button.ts';
+import { deriveActionToken, type ButtonAction } from '../context/action-token.ts';
 
-interface Offered extends Omit<Action, 'token'> {
-  readonly meaning: ActionMeaning;
+interface RunButton extends Omit<Action, 'token'> {
+  readonly meaning: ButtonAction;
 }
 
-export function actionsOf(key: string, run: Run): readonly Action[] {
-  const offered = offeredBy(run).map(({ meaning, ...action }) => ({ ...action, token: tokenOf(key, meaning) }));
-  return [...offered, ...lineActions(key, readingButtons(run))];
+export function buildRunActions(key: string, run: Run): readonly Action[] {
+  const buttons = listButtons(run).map(({ meaning, ...action }) => ({
+    ...action,
+    token: deriveActionToken(key, meaning),
+  }));
+  return [...buttons, ...buildCommandActions(key, infoButtons(run))];
 }
 
-/** Where there is more to read than the card says. */
-function readingButtons({ id, cluster, state }: Run): readonly LineButton[] {
+/** Returns the read-only buttons, which link to information that is not on the card. */
+function infoButtons({ id, cluster, state }: Run): readonly CommandButton[] {
   if (state === 'approved' || state === 'running') return [];
   if (state === 'succeeded' || state === 'rolled-back') return [{ label: 'Timeline', line: `timeline ${id}` }];
   const details = { label: 'Details', line: `runs ${id}` };
@@ -49,125 +52,128 @@ function readingButtons({ id, cluster, state }: Run): readonly LineButton[] {
     : [details];
 }
 
-/** What the token means, if it belongs to a button that the run offers now. */
-export function findMeaning(key: string, run: Run, token: string): ActionMeaning | undefined {
-  return offeredBy(run).find(({ meaning }) => tokenOf(key, meaning) === token)?.meaning;
+/** Returns the token's action if it belongs to a button that the run currently shows. */
+export function findButtonAction(key: string, run: Run, token: string): ButtonAction | undefined {
+  return listButtons(run).find(({ meaning }) => deriveActionToken(key, meaning) === token)?.meaning;
 }
 
-function offeredBy(run: Run): readonly Offered[] {
+function listButtons(run: Run): readonly RunButton[] {
   if (isPending(run)) return approvalButtons(run);
   if (run.state === 'approved' || run.state === 'running') {
     return run.abortRequestedBy === null ? [abortButton(run)] : [];
   }
-  if (DRAFTED_AGAIN.has(run.state)) return [draftAgainButton(run)];
+  if (REPLANNABLE_STATES.has(run.state)) return [planAgainButton(run)];
   if (run.state !== 'paused') return [];
   if (findApprovalRequest(run) !== undefined) return [...reapprovalButtons(run), abortButton(run)];
-  const open = openSteps(run);
-  const goOn =
-    open.length === 0 ? [goOnButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));
-  return [...goOn, abortButton(run)];
+  const open = listOpenSteps(run);
+  const resumeButtons =
+    open.length === 0 ? [resumeButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));
+  return [...resumeButtons, abortButton(run)];
 }
 
-/** Nothing was changed, and what was to be mended is as it was. */
-const DRAFTED_AGAIN: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
+/** States in which the run changed nothing and the problem remains, so the card offers to plan again. */
+const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
 
-function draftAgainButton(run: Run): Offered {
+function planAgainButton(run: Run): RunButton {
   return {
-    label: draftAgainLabel(),
+    label: planAgainLabel(),
     style: 'primary',
     confirm: null,
-    meaning: ofRun(run, 'recover'),
-    command: againCommand(run),
+    meaning: runAction(run, 'recover'),
+    command: buildReplanCommand(run),
   };
 }
 
-/** A plan that stops instances has no approve button: the number has to be typed. */
-function approvalButtons(run: Run): readonly Offered[] {
+/** A plan that stops instances has no Approve button, because the approver must type the number of instances. */
+function approvalButtons(run: Run): readonly RunButton[] {
   const ask = { title: `Reject ${run.id}`, label: 'Why', required: false };
-  const reject: Offered = {
+  const reject: RunButton = {
     label: 'Reject',
     style: 'plain',
     confirm: null,
     ask,
-    meaning: ofRun(run, 'reject'),
+    meaning: runAction(run, 'reject'),
     command: `reject ${run.id}`,
   };
   if (run.plan.instancesStopped > 0) return [reject];
-  if (takesGlass(run.plan)) return [breakGlassButton(run), reject];
+  if (requiresBreakGlass(run.plan)) return [breakGlassButton(run), reject];
   const command = `approve ${run.id}`;
   return [
-    { label: 'Approve', style: 'primary', confirm: approveConfirm(run), command, meaning: ofRun(run, 'approve') },
+    { label: 'Approve', style: 'primary', confirm: approveConfirm(run), command, meaning: runAction(run, 'approve') },
     reject,
   ];
 }
 
-/** The plan's own button is used up, so this one has another token. */
-function reapprovalButtons(run: Run): readonly Offered[] {
+/** The original Approve token has been consumed, so approving again uses a different token. */
+function reapprovalButtons(run: Run): readonly RunButton[] {
   const buttons = approvalButtons(run).filter(({ meaning }) => meaning.kind === 'approve');
   return buttons.map((button) => ({ ...button, meaning: { ...button.meaning, step: 'remaining' } }));
 }
 
-/** No second question: the words are one. */
-function breakGlassButton(run: Run): Offered {
-  const ask = { ...breakGlassAsk(run), required: true };
+/** This button has no confirmation dialog, because the required reason serves as the confirmation. */
+function breakGlassButton(run: Run): RunButton {
+  const ask = { ...breakGlassPrompt(run), required: true };
   const command = `approve ${run.id} --break-glass`;
-  return { label: 'Break glass', style: 'danger', confirm: null, ask, command, meaning: ofRun(run, 'approve') };
+  return { label: 'Break glass', style: 'danger', confirm: null, ask, command, meaning: runAction(run, 'approve') };
 }
 
-/** Nothing waits for a verdict but the run itself: after crashes, or when the end was not what was planned. */
-function goOnButton(run: Run): Offered {
+/** The button for a paused run with no unresolved step, for example after crashes or a failed final verification. */
+function resumeButton(run: Run): RunButton {
   const command = `resume ${run.id} retry`;
-  return { label: 'Go on', style: 'primary', confirm: null, command, meaning: ofRun(run, 'resume-retry') };
+  return { label: 'Go on', style: 'primary', confirm: null, command, meaning: runAction(run, 'resume-retry') };
 }
 
-/** Only the verification is open. Whoever presses it has to be an approver who did not ask for the run. */
-function acceptButtons(run: Run): readonly Offered[] {
-  if (!takesVerdict(run, { verdict: 'done', step: null, member: null })) return [];
+/**
+ * Returns the button that accepts a run whose only open item is the final verification. It requires an approver other
+ * than the requester.
+ */
+function acceptButtons(run: Run): readonly RunButton[] {
+  if (!acceptsDecision(run, { verdict: 'done', step: null, member: null })) return [];
   const confirm = acceptConfirm(run);
   const command = `resume ${run.id} done`;
-  return [{ label: acceptLabel(), style: 'plain', confirm, command, meaning: ofRun(run, 'resume-done') }];
+  return [{ label: acceptLabel(), style: 'plain', confirm, command, meaning: runAction(run, 'resume-done') }];
 }
 
-function abortButton(run: Run): Offered {
-  if (isAppointed(run)) {
+function abortButton(run: Run): RunButton {
+  if (isScheduled(run)) {
     const command = `abort ${run.id}`;
-    const confirm = callOffConfirm(run);
-    return { label: callOffLabel(), style: 'danger', command, confirm, meaning: ofRun(run, 'abort') };
+    const confirm = cancelConfirm(run);
+    return { label: cancelLabel(), style: 'danger', command, confirm, meaning: runAction(run, 'abort') };
   }
-  const underWay = run.state === 'running';
+  const isRunning = run.state === 'running';
   return {
-    label: stopLabel(underWay),
+    label: abortLabel(isRunning),
     style: 'danger',
     command: `abort ${run.id}`,
-    confirm: stopConfirm(run, underWay),
-    meaning: ofRun(run, 'abort'),
+    confirm: abortConfirm(run, isRunning),
+    meaning: runAction(run, 'abort'),
   };
 }
 
-function stepButtons(run: Run, step: StepRecord): readonly Offered[] {
+function stepButtons(run: Run, step: StepRecord): readonly RunButton[] {
   const at = { run: run.id, step: step.id, member: step.member };
   const stage = run.plan.stages.findIndex(({ steps }) => steps.some(({ id }) => id === step.id));
-  const isAlone = openSteps(run).length === 1;
+  const isAlone = listOpenSteps(run).length === 1;
   const button = { stage: stage + 1, member: step.member, isAlone };
-  const typed = `resume ${run.id} ${isAlone ? '' : `${step.id}@${step.member} `}`;
+  const commandPrefix = `resume ${run.id} ${isAlone ? '' : `${step.id}@${step.member} `}`;
   return [
     {
       label: retryLabel(button),
       style: 'primary',
       confirm: null,
-      command: `${typed}retry`,
+      command: `${commandPrefix}retry`,
       meaning: { kind: 'resume-retry', ...at },
     },
     {
       label: doneLabel(button),
       style: 'plain',
       confirm: doneConfirm(),
-      command: `${typed}done`,
+      command: `${commandPrefix}done`,
       meaning: { kind: 'resume-done', ...at },
     },
   ];
 }
 
-function ofRun(run: Run, kind: ActionMeaning['kind']): ActionMeaning {
+function runAction(run: Run, kind: ButtonAction['kind']): ButtonAction {
   return { kind, run: run.id, step: null, member: null };
 }

@@ -1,45 +1,46 @@
-/** `runs`: the list, or one run with its steps and the ends of their outputs. */
+/** Implements `runs`: lists recent runs, or shows one with its steps and their last lines of output. */
 import { runDetailData, runDetailMessage, runsData, runsMessage, runTextMessage } from '../../chat/views/run.ts';
 import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
-import type { Call } from '../context/command-context.ts';
-import { planViewOf } from './present.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { loadPlanView } from './present.ts';
 import { chooseRun } from './run-choice.ts';
-import { expireOld, MOST_RECENT, visibleRuns } from './visible-runs.ts';
+import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
 import { prunedKey } from '../../engine/completion/prune-backups.ts';
-import type { Rendered } from '../../ports/chat.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 
-/** Without an id the list; when there is only one run, that one in full in the thread of the list. */
-export async function showRuns(call: Call, id: string | null): Promise<void> {
-  if (id !== null) return showOne(call, id, detail);
-  await expireOld(call);
-  const runs = (await visibleRuns(call)).slice(0, MOST_RECENT);
-  const root = await call.post({ message: runsMessage(runs), data: runsData(runs) });
+/** Shows one run, or the list if `id` is null. If the list has a single run, its details are posted in the thread. */
+export async function showRuns(ctx: CommandContext, id: string | null): Promise<void> {
+  if (id !== null) return showOne(ctx, id, renderRunDetail);
+  await expireOverdueRuns(ctx);
+  const runs = (await listRecentRuns(ctx)).slice(0, MAX_RECENT_RUNS);
+  const root = await ctx.post({ message: runsMessage(runs), data: runsData(runs) });
   const only = runs[0];
-  if (only !== undefined && runs.length === 1) await call.post(await detail(call, only), call.address.thread ?? root);
+  if (only !== undefined && runs.length === 1)
+    await ctx.post(await renderRunDetail(ctx, only), ctx.address.thread ?? root);
 }
 
-/** The exact text of every step, in full. */
-export async function showRunText(call: Call, id: string | null): Promise<void> {
-  await showOne(call, id, async (_call, run) => ({ message: runTextMessage(run), data: runDetailData(run) }));
+/** Shows the full script of every step. */
+export async function showRunScripts(ctx: CommandContext, id: string | null): Promise<void> {
+  await showOne(ctx, id, async (_call, run) => ({ message: runTextMessage(run), data: runDetailData(run) }));
 }
 
-type Render = (call: Call, run: Run) => Promise<Rendered>;
+type Render = (ctx: CommandContext, run: Run) => Promise<RenderedMessage>;
 
-async function showOne(call: Call, id: string | null, render: Render): Promise<void> {
-  const chosen = await chooseRun(call, { id, fits: RUN_STATES, command: 'runs' });
-  if (chosen.ok) await call.post(await render(call, chosen.value));
-  else await call.tell(chosen.error);
+async function showOne(ctx: CommandContext, id: string | null, render: Render): Promise<void> {
+  const chosen = await chooseRun(ctx, { id, fits: RUN_STATES, command: 'runs' });
+  if (chosen.ok) await ctx.post(await render(ctx, chosen.value));
+  else await ctx.replyPrivately(chosen.error);
 }
 
-async function detail(call: Call, run: Run): Promise<Rendered> {
+async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedMessage> {
   if (isPending(run)) {
-    return { message: planDetailMessage(await planViewOf(call.deps, run)), data: runDetailData(run) };
+    return { message: planDetailMessage(await loadPlanView(ctx.deps, run)), data: runDetailData(run) };
   }
-  const pruned = await call.deps.store.getMeta(prunedKey(run.id));
+  const pruned = await ctx.deps.store.getMeta(prunedKey(run.id));
   const prunedAt = pruned === null ? null : Number(pruned);
   return {
-    message: runDetailMessage(run, call.deps.clock.nowMs(), prunedAt),
+    message: runDetailMessage(run, ctx.deps.clock.nowMs(), prunedAt),
     data: runDetailData(run, prunedAt),
   };
 }

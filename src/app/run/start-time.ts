@@ -1,48 +1,59 @@
-/** When an approved run is to begin, as asked for with `--at`: a moment in UTC, or the cluster's next change window. */
+/** Resolves `--at` to the start time of a run: a time in UTC, or the cluster's next change window. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { parseMomentOrSpan } from '../../domain/time/parse-time.ts';
-import { nextOpening } from '../../domain/policy/change-window.ts';
+import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
+import { findNextOpening } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
-import type { Rendered } from '../../ports/chat.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
-import { otherStartWords, type StartFault, startFaultWords } from '../../messages/answers/start-time.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import { formatStartTimeHint, type StartTimeError, formatStartTimeError } from '../../messages/answers/start-time.ts';
 import { renderProblem, renderRefusal } from '../context/answer.ts';
-import { refusalOf } from '../context/authorise.ts';
+import { buildClusterRefusal } from '../context/authorise.ts';
 
-/** The word for the next change window. */
-export const WINDOW = 'window';
+/** The `--at` keyword for the next change window. */
+export const WINDOW_KEYWORD = 'window';
 
-/** In ms. Until then the cluster takes no other run, and a Lockstep that was updated meanwhile asks for another approval. */
-const FURTHEST_MS = 30 * 86_400_000;
+/**
+ * How far ahead a run can be scheduled. A scheduled run blocks other runs on its cluster, and needs a new approval if
+ * Lockstep is updated in the meantime.
+ */
+const MAX_SCHEDULE_AHEAD_MS = 30 * 86_400_000;
 
-interface Asked {
+interface StartTimeRequest {
   readonly cluster: ClusterConfig;
-  /** As typed; null where it begins with its approval. */
+  /** The start time as typed, or null to start on approval. */
   readonly at: string | null;
   readonly now: number;
 }
 
-/** ms UTC; null for a run that begins with its approval, also in a window that is open already. */
-export function startTimeOf({ cluster, at, now }: Asked): Result<number | null, Rendered> {
+/**
+ * Returns the start time in ms since the epoch. Returns null if the run starts on approval, which includes a change
+ * window that is already open.
+ */
+export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result<number | null, RenderedMessage> {
   if (at === null) return ok(null);
-  if (at === WINDOW) return openingOf(cluster, now);
-  const moment = parseMomentOrSpan(at, now, 'next');
-  if (!moment.ok) return slip({ of: 'unread', typed: at, fault: moment.error });
-  if (moment.value <= now) return slip({ of: 'over', at: moment.value });
-  if (moment.value - now > FURTHEST_MS) return slip({ of: 'too-far', at: moment.value });
-  const against = checkChangeWindow(cluster, moment.value);
-  if (against === null) return ok(moment.value);
-  const text = startFaultWords({ of: 'outside', at: moment.value, window: against.says });
-  const refusal = refusalOf(cluster, [{ code: against.code, text }], otherStartWords(true));
-  return err(renderRefusal(notDone('plan', cluster.name), refusal));
+  if (at === WINDOW_KEYWORD) return resolveWindowStart(cluster, now);
+  const timestamp = parseTimeOrDuration(at, now, 'next');
+  if (!timestamp.ok) return inputError({ of: 'unread', typed: at, fault: timestamp.error });
+  if (timestamp.value <= now) return inputError({ of: 'over', at: timestamp.value });
+  if (timestamp.value - now > MAX_SCHEDULE_AHEAD_MS) return inputError({ of: 'too-far', at: timestamp.value });
+  const violation = checkChangeWindow(cluster, timestamp.value);
+  if (violation === null) return ok(timestamp.value);
+  const text = formatStartTimeError({ of: 'outside', at: timestamp.value, window: violation.says });
+  const refusal = buildClusterRefusal(cluster, [{ code: violation.code, text }], formatStartTimeHint(true));
+  return err(renderRefusal(formatRefusedActionTitle('plan', cluster.name), refusal));
 }
 
-function openingOf({ name, changeWindow }: ClusterConfig, now: number): Result<number | null, Rendered> {
-  if (changeWindow === null) return slip({ of: 'no-window', cluster: name });
-  return ok(nextOpening(changeWindow, now));
+function resolveWindowStart(
+  { name, changeWindow }: ClusterConfig,
+  now: number,
+): Result<number | null, RenderedMessage> {
+  if (changeWindow === null) return inputError({ of: 'no-window', cluster: name });
+  return ok(findNextOpening(changeWindow, now));
 }
 
-function slip(fault: StartFault): Result<never, Rendered> {
-  return err(renderProblem({ code: 'bad-argument', text: startFaultWords(fault), next: otherStartWords(false) }));
+function inputError(error: StartTimeError): Result<never, RenderedMessage> {
+  return err(
+    renderProblem({ code: 'bad-argument', text: formatStartTimeError(error), next: formatStartTimeHint(false) }),
+  );
 }

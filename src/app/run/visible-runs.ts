@@ -1,41 +1,47 @@
-/** The runs as a person finds them now. Those of clusters that the person may not view don't exist for them. */
+/** Loads runs on behalf of a user. Runs of clusters that the user may not view are treated as nonexistent. */
 import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { expirePlans } from './waiting.ts';
 
-/** Closed approvals first, so that nobody approves a run whose time is over. */
-export async function expireOld(call: Call): Promise<void> {
-  await expirePlans(call.deps);
+/** Expires overdue approval requests. Call it before a lookup, so that an expired run cannot be approved. */
+export async function expireOverdueRuns(ctx: CommandContext): Promise<void> {
+  await expirePlans(ctx.deps);
 }
 
 function isRunId(text: string): text is RunId {
   return RUN_ID_PATTERN.test(text);
 }
 
-/** What buttons and whole ids name. */
-export async function findVisible(call: Call, id: string): Promise<Run | null> {
-  const run = isRunId(id) ? await call.deps.store.findRun(id) : null;
-  const clusters = visibleClusters(call.person, call.deps.clusters);
+/** Finds a run by its complete ID, if the user may view it. */
+export async function findVisibleRun(ctx: CommandContext, id: string): Promise<Run | null> {
+  const run = isRunId(id) ? await ctx.deps.store.findRun(id) : null;
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   return clusters.some(({ name }) => name === run?.cluster) ? run : null;
 }
 
-/** Of each cluster. One that waits or is under way is among them: there can be no newer one but such as never began. */
-export const MOST_RECENT = 50;
+/**
+ * Number of recent runs loaded per cluster. The active run is always among them, because only runs that never started
+ * can be newer.
+ */
+export const MAX_RECENT_RUNS = 50;
 
-/** The newest first, of the clusters that the person may view. Each run is read whole, and years of them block everybody else. */
-export async function visibleRuns(call: Call): Promise<readonly Run[]> {
-  const clusters = visibleClusters(call.person, call.deps.clusters);
+/**
+ * Lists the recent runs of the clusters that the user may view, newest first. The list is limited because each run is
+ * loaded in full, and loading years of runs would block other users.
+ */
+export async function listRecentRuns(ctx: CommandContext): Promise<readonly Run[]> {
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const runs = await Promise.all(
-    clusters.map(({ name }) => call.deps.store.listRuns({ cluster: name, limit: MOST_RECENT })),
+    clusters.map(({ name }) => ctx.deps.store.listRuns({ cluster: name, limit: MAX_RECENT_RUNS })),
   );
   return runs.flat().toSorted((a, b) => b.createdAt - a.createdAt);
 }
 
-/** For the beginning of an id, and for a button of years ago: it may be any run. */
-export async function allRuns(call: Call): Promise<readonly Run[]> {
-  const visible = new Set(visibleClusters(call.person, call.deps.clusters).map((cluster) => cluster.name));
-  const runs = await call.deps.store.listRuns({});
+/** Lists every run that the user may view. Needed for ID prefixes and old buttons, which can refer to any run. */
+export async function listAllVisibleRuns(ctx: CommandContext): Promise<readonly Run[]> {
+  const visible = new Set(visibleClusters(ctx.person, ctx.deps.clusters).map((cluster) => cluster.name));
+  const runs = await ctx.deps.store.listRuns({});
   return runs.filter((run) => visible.has(run.cluster));
 }

@@ -1,110 +1,126 @@
 /**
- * What was laid ready on members for an upgrade, remembered until it is gone there: after a rejection, an expiry, an abort, a refused plan,
- * and after a Lockstep that died in between. Owns when it may go: no open run needs it, and nobody here is at work with it.
+ * Tracks the files staged on members for an upgrade, and removes them after a rejection, expiry, abort, refused plan or
+ * crash of Lockstep. They are removed only when no active run needs them and this process is not staging.
  */
 import { z } from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { brokenOffMessage } from '../../chat/views/staging.ts';
+import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { PLATFORM } from '../context/stored.ts';
+import { STORED_PLATFORM } from '../context/stored.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
 
-/** Members that did not answer are asked again so much later, in ms. */
-const AGAIN_MS = 10 * 60_000;
+/** Delay before the cleanup is retried on members that did not respond. */
+const RETRY_DELAY_MS = 10 * 60_000;
 
-/** Per store and cluster: the staging or clean-up in progress. Only one of them works on the members at a time. */
-const underWay = new WeakMap<object, Map<ClusterName, Promise<unknown>>>();
+/**
+ * The staging or cleanup in progress, per store and cluster. Only one of them can work on a cluster's members at a
+ * time.
+ */
+const inProgress = new WeakMap<object, Map<ClusterName, Promise<unknown>>>();
 
-function underWayIn(store: object): Map<ClusterName, Promise<unknown>> {
-  const known = underWay.get(store) ?? new Map<ClusterName, Promise<unknown>>();
-  underWay.set(store, known);
-  return known;
+function getOperations(store: object): Map<ClusterName, Promise<unknown>> {
+  const operations = inProgress.get(store) ?? new Map<ClusterName, Promise<unknown>>();
+  inProgress.set(store, operations);
+  return operations;
 }
 
-async function exclusively<T>(store: object, cluster: ClusterName, work: () => Promise<T>): Promise<T> {
-  const busy = underWayIn(store);
+async function runExclusively<T>(store: object, cluster: ClusterName, work: () => Promise<T>): Promise<T> {
+  const busy = getOperations(store);
   while (busy.has(cluster)) await busy.get(cluster)?.catch(() => undefined);
   const working = work().finally(() => busy.delete(cluster));
   busy.set(cluster, working);
   return working;
 }
 
-/** Waits for a clean-up in progress. The staging is recorded before the first member is asked, and nothing is removed during `work`. */
+/**
+ * Runs `work` after any cleanup in progress, and blocks cleanup until it finishes. The staging is recorded before the
+ * first member is contacted.
+ */
 export function whileStaging<T>(
   { store }: Pick<Deps, 'store'>,
   cluster: ClusterName,
   work: () => Promise<T>,
 ): Promise<T> {
-  return exclusively(store, cluster, async () => {
-    await keepStaged(store, cluster, 0);
+  return runExclusively(store, cluster, async () => {
+    await retainStagedFiles(store, cluster, 0);
     return work();
   });
 }
 
-const PLACE = z.object({
+const CARD_LOCATION = z.object({
   address: z.object({
-    platform: PLATFORM,
+    platform: STORED_PLATFORM,
     channel: z.string(),
     user: z.string().nullable(),
     thread: z.string().nullable(),
   }),
   id: z.string(),
 });
-type Place = z.infer<typeof PLACE>;
+type CardLocation = z.infer<typeof CARD_LOCATION>;
 
-/** The card that shows how far it is, so that it does not stand still for ever where its Lockstep died; null once it says the end. */
-export async function keepCard(
+/**
+ * Stores the location of the progress card, so that a later process can finalize the card after a crash. Pass null once
+ * the card shows its final state.
+ */
+export async function saveStagingCard(
   store: Pick<Store, 'setMeta'>,
   cluster: ClusterName,
-  place: Place | null,
+  location: CardLocation | null,
 ): Promise<void> {
-  await store.setMeta(cardKeyOf(cluster), place === null ? GONE : JSON.stringify(place));
+  await store.setMeta(cardKey(cluster), location === null ? CLEARED : JSON.stringify(location));
 }
 
-async function endCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
-  const place = PLACE.safeParse(parseJson(await store.getMeta(cardKeyOf(cluster))));
-  if (!place.success) return;
-  const { address, id } = place.data;
-  const rendered = { message: brokenOffMessage(cluster), data: null };
+async function finalizeOrphanedCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
+  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(cardKey(cluster))));
+  if (!location.success) return;
+  const { address, id } = location.data;
+  const rendered = { message: stagingInterruptedMessage(cluster), data: null };
   const delivery = await chats.get(address.platform)?.edit(address, id, rendered);
-  if (delivery?.kind !== 'retry') await keepCard(store, cluster, null);
+  if (delivery?.kind !== 'retry') await saveStagingCard(store, cluster, null);
 }
 
-/** `until`: ms UTC, for whoever asks again within that time. */
-export async function keepStaged(store: Pick<Store, 'setMeta'>, cluster: ClusterName, until: number): Promise<void> {
-  await store.setMeta(keyOf(cluster), String(until));
+/** Keeps the staged files until `until` (ms since the epoch), so that a repeated request can reuse them. */
+export async function retainStagedFiles(
+  store: Pick<Store, 'setMeta'>,
+  cluster: ClusterName,
+  until: number,
+): Promise<void> {
+  await store.setMeta(stagedKey(cluster), String(until));
 }
 
-/** Takes away what nobody needs any more. Safe to call at any time, and often. */
-export async function tidyStaged(deps: Deps): Promise<void> {
+/** Removes staged files that are not needed anymore. Safe to call at any time and as often as needed. */
+export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
   for (const cluster of deps.clusters) {
-    if (underWayIn(deps.store).has(cluster.name)) continue;
-    await exclusively(deps.store, cluster.name, () => tidyCluster(deps, cluster));
+    if (getOperations(deps.store).has(cluster.name)) continue;
+    await runExclusively(deps.store, cluster.name, () => cleanUpCluster(deps, cluster));
   }
 }
 
-async function tidyCluster(deps: Deps, cluster: ClusterConfig): Promise<void> {
+async function cleanUpCluster(deps: Deps, cluster: ClusterConfig): Promise<void> {
   const { store, clock, stager, log } = deps;
-  const until = await store.getMeta(keyOf(cluster.name));
-  if (stager === undefined || until === null || until === GONE || clock.nowMs() < Number(until)) return;
+  const until = await store.getMeta(stagedKey(cluster.name));
+  if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
   if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') return;
-  await endCard(deps, cluster.name);
-  const left = await stager.unstage(cluster);
-  if (left.length > 0)
-    log.info('what was staged could not be removed yet', { cluster: cluster.name, left: left.join(', ') });
-  await store.setMeta(keyOf(cluster.name), left.length === 0 ? GONE : String(clock.nowMs() + AGAIN_MS));
+  await finalizeOrphanedCard(deps, cluster.name);
+  const remaining = await stager.unstage(cluster);
+  if (remaining.length > 0)
+    log.info('what was staged could not be removed yet', { cluster: cluster.name, left: remaining.join(', ') });
+  await store.setMeta(
+    stagedKey(cluster.name),
+    remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS),
+  );
 }
 
-const GONE = '';
+const CLEARED = '';
 
-function cardKeyOf(cluster: ClusterName): string {
+function cardKey(cluster: ClusterName): string {
   return `staging-card:${cluster}`;
 }
 
-function keyOf(cluster: ClusterName): string {
+function stagedKey(cluster: ClusterName): string {
   return `staged:${cluster}`;
 }

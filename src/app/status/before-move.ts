@@ -1,39 +1,45 @@
-/** `check`: a fresh look, then the question whether that version would strand the cluster. Changes nothing. */
+/**
+ * Implements `check`: probes the cluster and reports whether the target version would leave it unable to start.
+ * Read-only.
+ */
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../domain/json-output.ts';
-import { checkMove } from '../../domain/diagnosis/check-move.ts';
-import { checkWords } from '../../messages/move-verdicts.ts';
-import type { Call } from '../context/command-context.ts';
+import { checkVersionChange } from '../../domain/diagnosis/check-move.ts';
+import { formatCheckReason } from '../../messages/move-verdicts.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/clusters.ts';
-import { type Look, lookAt } from './inspect-cluster.ts';
+import { type ClusterInspection, inspectCluster } from './inspect-cluster.ts';
 
-export async function checkBeforeMove(call: Call, name: string, to: string): Promise<void> {
-  const cluster = requireCluster(call.deps, name);
-  const look = await lookAt(call, cluster);
-  const { observation, diagnosis } = look;
-  const { releases } = call.deps;
-  const first = checkMove(observation, diagnosis, releases, to);
-  const answer = first.reasons.some(({ of }) => of === 'unlisted')
-    ? checkMove(observation, diagnosis, releases, to, await readPublished(call, look))
+export async function handleCheck(ctx: CommandContext, name: string, to: string): Promise<void> {
+  const cluster = requireCluster(ctx.deps, name);
+  const inspection = await inspectCluster(ctx, cluster);
+  const { observation, diagnosis } = inspection;
+  const { releases } = ctx.deps;
+  const first = checkVersionChange(observation, diagnosis, releases, to);
+  const result = first.reasons.some(({ of }) => of === 'unlisted')
+    ? checkVersionChange(observation, diagnosis, releases, to, await fetchPublishedVersions(ctx, inspection))
     : first;
   const data: CheckData = {
     kind: 'check',
     cluster: cluster.name,
-    to: answer.to,
-    verdict: answer.verdict,
-    count: answer.count,
-    schema: answer.schema,
-    fixedIn: answer.fixedIn,
-    order: answer.order,
-    reasons: answer.reasons.map(checkWords),
+    to: result.to,
+    verdict: result.verdict,
+    count: result.count,
+    schema: result.schema,
+    fixedIn: result.fixedIn,
+    order: result.order,
+    reasons: result.reasons.map(formatCheckReason),
   };
-  await look.answer({ message: checkMessage(data), data });
+  await inspection.answer({ message: checkMessage(data), data });
 }
 
-/** The versions in the store's channels, as the first reachable member sees them. */
-async function readPublished({ deps, detached }: Call, { cluster, diagnosis }: Look): Promise<readonly string[]> {
-  const asked = diagnosis.members.find(({ reachable }) => reachable)?.member;
-  const member = cluster.members.find(({ name }) => name === asked);
+/** Returns the versions in the snap store's channels, as seen by the first reachable member. */
+async function fetchPublishedVersions(
+  { deps, detached }: CommandContext,
+  { cluster, diagnosis }: ClusterInspection,
+): Promise<readonly string[]> {
+  const reachableName = diagnosis.members.find(({ reachable }) => reachable)?.member;
+  const member = cluster.members.find(({ name }) => name === reachableName);
   const heads = member === undefined ? [] : await deps.offers?.channels(cluster, member, detached);
   return (heads ?? []).map(({ version }) => version);
 }

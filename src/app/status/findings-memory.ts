@@ -1,6 +1,6 @@
 /**
- * What a cluster's findings were at the last look, so that the timeline gets an entry when one appears or clears, and none when a
- * look saw the same as before.
+ * Stores each cluster's findings from the last probe, so that the timeline gets an entry only when a finding appears or
+ * clears.
  */
 import { z } from 'zod';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
@@ -9,56 +9,61 @@ import { FINDING_KINDS, type FindingKind } from '../../domain/finding/finding-ki
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import { olderFinding } from '../../domain/timeline/older-texts.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import { sightingsOf, type Sighting } from '../../domain/run/state-observation.ts';
+import { parseLegacyFindingKey } from '../../domain/timeline/older-texts.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { titleOf } from '../../messages/findings/index.ts';
-import { noLongerWords, notSeenWords } from '../../messages/looks.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingCleared, formatProbeGap } from '../../messages/looks.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { lookFigures } from './figures.ts';
+import { toProbeSample } from './figures.ts';
 import {
-  findMemberMemory,
+  loadMemberStates,
   memberStateEntries,
-  memberStates,
-  withSightings,
+  computeMemberStates,
+  withStepObservations,
   revisionEntries,
-  saveMemberMemory,
-  type MemberMemory,
+  saveMemberStates,
+  type MemberStateSnapshot,
 } from './member-states.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { MEMBER, readableItems, readableValues } from '../context/stored.ts';
+import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored.ts';
 
-/** A finding of the last look. */
-interface Remembered {
-  /** Null where this Lockstep does not know the kind. */
+/** A finding from the last probe. */
+interface StoredFinding {
+  /** Null if this Lockstep version does not know the kind. */
   readonly kind: FindingKind | null;
   readonly members: readonly MemberName[];
-  /** What it was called then. */
+  /** The finding's title at the time of that probe. */
   readonly title: string;
 }
 
 /**
- * Writes down what a look saw differently from the one before: findings, and what each member does. A finding that a log line tells
- * carries that line's time; one that the probe alone tells happened between this look and the one before.
+ * Records how the findings and member states differ from the previous probe. A finding with log evidence gets the log
+ * line's timestamp. Any other finding is dated to the interval between the two probes.
  */
-export function recordLook(
+export function recordProbe(
   deps: Pick<AppDeps, 'store' | 'clock' | 'metrics'>,
   cluster: ClusterConfig,
   diagnosis: Diagnosis,
   observation: ClusterObservation,
 ): Promise<void> {
-  deps.metrics?.looked(lookFigures(observation, diagnosis));
-  const before = lastOf.get(deps.store)?.get(cluster.name) ?? Promise.resolve();
-  const mine = before.catch(() => undefined).then(() => record(deps, cluster, diagnosis, observation));
-  lastOf.set(deps.store, (lastOf.get(deps.store) ?? new Map<ClusterName, Promise<void>>()).set(cluster.name, mine));
-  return mine;
+  deps.metrics?.recordProbe(toProbeSample(observation, diagnosis));
+  const previous = pendingWrites.get(deps.store)?.get(cluster.name) ?? Promise.resolve();
+  const write = previous.catch(() => undefined).then(() => recordChanges(deps, cluster, diagnosis, observation));
+  pendingWrites.set(
+    deps.store,
+    (pendingWrites.get(deps.store) ?? new Map<ClusterName, Promise<void>>()).set(cluster.name, write),
+  );
+  return write;
 }
 
-/** One look of a cluster is written down after the other: two at once would both see the same memory. */
-const lastOf = new WeakMap<object, Map<ClusterName, Promise<void>>>();
+/**
+ * Serializes recording per cluster, because two concurrent probes would both be compared with the same previous state.
+ */
+const pendingWrites = new WeakMap<object, Map<ClusterName, Promise<void>>>();
 
-async function record(
+async function recordChanges(
   deps: Pick<AppDeps, 'store' | 'clock'>,
   cluster: ClusterConfig,
   diagnosis: Diagnosis,
@@ -67,72 +72,86 @@ async function record(
   const { store } = deps;
   const key = `findings:${cluster.name}`;
   const names = cluster.members.map(({ name }) => name);
-  const before = parseRemembered(await store.getMeta(key), names);
-  const members = await findMemberMemory(store, cluster.name);
-  const sightings = members === null ? [] : await sightingsSince(store, cluster.name, members.at);
-  const states = withSightings(memberStates(observation, diagnosis), sightings, observation.startedAt);
-  const now = diagnosis.findings.map((finding): Remembered => {
-    return { kind: finding.kind, members: finding.members, title: titleOf(finding) };
+  const previous = parseStoredFindings(await store.getMeta(key), names);
+  const members = await loadMemberStates(store, cluster.name);
+  const stepObservations = members === null ? [] : await loadStepObservations(store, cluster.name, members.at);
+  const states = withStepObservations(
+    computeMemberStates(observation, diagnosis),
+    stepObservations,
+    observation.startedAt,
+  );
+  const current = diagnosis.findings.map((finding): StoredFinding => {
+    return { kind: finding.kind, members: finding.members, title: formatFindingTitle(finding) };
   });
-  const seen = { cluster: cluster.name, at: observation.endedAt, since: members?.at ?? null };
+  const interval = { cluster: cluster.name, at: observation.endedAt, since: members?.at ?? null };
   const entries = [
-    ...notSeen(cluster, members, states.at),
-    ...before.filter((one) => one.kind !== 'in-step' && !isAmong(now, one)).map((one) => cleared(seen, one)),
-    ...diagnosis.findings.filter((finding) => !isAmong(before, finding)).map((finding) => appeared(seen, finding)),
-    ...memberStateEntries(cluster.name, { before: members, now: states, sightings }, names),
+    ...buildGapEntries(cluster, members, states.at),
+    ...previous
+      .filter((one) => one.kind !== 'in-step' && !containsFinding(current, one))
+      .map((one) => buildClearedEntry(interval, one)),
+    ...diagnosis.findings
+      .filter((finding) => !containsFinding(previous, finding))
+      .map((finding) => buildAppearedEntry(interval, finding)),
+    ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
   ];
   if (entries.length > 0) await store.appendTimeline(entries, deps.clock.nowMs());
-  // After the entries: a process that dies in between writes one twice rather than none.
-  if (entries.length > 0) await store.setMeta(key, JSON.stringify(now));
-  await saveMemberMemory(store, cluster.name, states);
-  if (entries.some(({ kind }) => kind === 'member-state')) await renewIncident(store, cluster.name);
+  // Save after appending the entries, so that a crash in between duplicates an entry instead of losing it.
+  if (entries.length > 0) await store.setMeta(key, JSON.stringify(current));
+  await saveMemberStates(store, cluster.name, states);
+  if (entries.some(({ kind }) => kind === 'member-state')) await refreshIncidentCards(store, cluster.name);
 }
 
-/** Its card says what the members do. */
-async function renewIncident(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
+/** Refreshes the cards of the open incident, which show the member states. */
+async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
   const incident = await store.findOpenIncident(cluster);
   if (incident === null) return;
   for (const { id } of await store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
 }
 
-/** What the steps of a run have seen since the last look. Each run begins with a look, so only the newest can have more. */
-async function sightingsSince(
+/**
+ * Returns the member states that steps have observed since the last probe. Every run starts with a probe, so only the
+ * newest run can have any.
+ */
+async function loadStepObservations(
   store: Pick<AppDeps['store'], 'listRuns'>,
   cluster: ClusterName,
   at: number,
-): Promise<readonly Sighting[]> {
+): Promise<readonly StateObservation[]> {
   const runs = await store.listRuns({ cluster, limit: 1 });
-  return runs.flatMap((run) => sightingsOf(VERBS, run)).filter((sighting) => sighting.at > at);
+  return runs.flatMap((run) => listStateObservations(STEP_TYPES, run)).filter((observed) => observed.at > at);
 }
 
-/** Nobody looked for so long, in ms: what was so in between is not known. A watched cluster may be backed off to five periods. */
+/**
+ * A longer interval between probes is recorded as a gap in which the state is unknown. Monitoring can back off to five
+ * periods, so a gap must also exceed `GAP_PERIODS` periods.
+ */
 const GAP_MS = 15 * 60_000;
 const GAP_PERIODS = 6;
 
-function notSeen(
+function buildGapEntries(
   { name, watchEveryMs }: ClusterConfig,
-  members: MemberMemory | null,
+  members: MemberStateSnapshot | null,
   at: number,
 ): readonly NewTimelineEntry[] {
   if (members === null || at - members.at <= Math.max(GAP_MS, GAP_PERIODS * (watchEveryMs ?? 0))) return [];
-  const text = notSeenWords(name, at - members.at);
-  return [{ ...entry({ cluster: name, at, since: null }, 'not-seen', text), since: members.at }];
+  const text = formatProbeGap(name, at - members.at);
+  return [{ ...buildEntry({ cluster: name, at, since: null }, 'not-seen', text), since: members.at }];
 }
 
-/** Titles of the findings at the last look; null when there was none. */
+/** Returns the titles of the findings from the last probe, or null if none has been recorded. */
 export async function findLastTitles(
   store: Pick<AppDeps['store'], 'getMeta'>,
   cluster: ClusterName,
 ): Promise<readonly string[] | null> {
   const text = await store.getMeta(`findings:${cluster}`);
-  return text === null ? null : parseRemembered(text, []).map(({ title }) => title);
+  return text === null ? null : parseStoredFindings(text, []).map(({ title }) => title);
 }
 
-/** The same kind on the same members is the same finding, whatever the numbers in its title. */
-function isAmong(
-  findings: readonly Pick<Remembered, 'kind' | 'members'>[],
-  { kind, members }: Pick<Remembered, 'kind' | 'members'>,
+/** Findings are equal if they have the same kind and members, even if the numbers in their titles differ. */
+function containsFinding(
+  findings: readonly Pick<StoredFinding, 'kind' | 'members'>[],
+  { kind, members }: Pick<StoredFinding, 'kind' | 'members'>,
 ): boolean {
   return findings.some(
     (one) =>
@@ -142,56 +161,63 @@ function isAmong(
   );
 }
 
-interface Seen {
+interface ProbeInterval {
   readonly cluster: ClusterName;
-  /** When this look ended, and the one before; ms UTC. */
+  /** End times of this probe and of the previous one, in ms since the epoch. */
   readonly at: number;
   readonly since: number | null;
 }
 
-function appeared(seen: Seen, finding: Finding): NewTimelineEntry {
+function buildAppearedEntry(interval: ProbeInterval, finding: Finding): NewTimelineEntry {
   return {
-    ...entry(seen, 'finding-appeared', titleOf(finding)),
-    ...momentOf(finding, seen),
+    ...buildEntry(interval, 'finding-appeared', formatFindingTitle(finding)),
+    ...dateFinding(finding, interval),
     finding: finding.kind,
     members: finding.members,
   };
 }
 
-/** How much older than the end of a look a line may be that this look did not find yet: it was read before that, by another clock. */
-const LOOK_MS = 60_000;
+/**
+ * How much older than the end of a probe a log line can be and still have been missed by it. The log is read earlier in
+ * the probe, and is dated by the member's clock.
+ */
+const LOG_TOLERANCE_MS = 60_000;
 
 /**
- * When it happened: the log line's own time where one tells, else between the last look that did not see it and the first that did. A
- * line from before that last look tells of an earlier time when it was so.
+ * Dates a finding by its earliest log line, or otherwise to the interval between the previous probe and this one. Log
+ * lines from before the previous probe are ignored, because they belong to an earlier occurrence.
  */
-export function momentOf(
+export function dateFinding(
   { evidence }: Pick<Finding, 'evidence'>,
-  seen: Pick<Seen, 'at' | 'since'>,
+  interval: Pick<ProbeInterval, 'at' | 'since'>,
 ): Pick<NewTimelineEntry, 'happenedAt' | 'since'> {
-  const from = seen.since === null ? Number.NEGATIVE_INFINITY : seen.since - LOOK_MS;
+  const from = interval.since === null ? Number.NEGATIVE_INFINITY : interval.since - LOG_TOLERANCE_MS;
   const logged = evidence.flatMap(({ source, at }) => (source === 'log' && at !== null && at >= from ? [at] : []));
-  if (logged.length > 0) return { happenedAt: Math.min(seen.at, ...logged) };
-  return { happenedAt: seen.at, ...sinceOf(seen) };
+  if (logged.length > 0) return { happenedAt: Math.min(interval.at, ...logged) };
+  return { happenedAt: interval.at, ...sinceField(interval) };
 }
 
-function cleared(seen: Seen, { kind, members, title }: Remembered): NewTimelineEntry {
+function buildClearedEntry(interval: ProbeInterval, { kind, members, title }: StoredFinding): NewTimelineEntry {
   return {
-    ...entry(seen, 'finding-cleared', noLongerWords(title)),
-    ...sinceOf(seen),
+    ...buildEntry(interval, 'finding-cleared', formatFindingCleared(title)),
+    ...sinceField(interval),
     ...(kind === null ? {} : { finding: kind, members }),
   };
 }
 
-function sinceOf({ since }: Pick<Seen, 'since'>): { readonly since?: number } {
+function sinceField({ since }: Pick<ProbeInterval, 'since'>): { readonly since?: number } {
   return since === null ? {} : { since };
 }
 
-function entry(seen: Seen, kind: 'finding-appeared' | 'finding-cleared' | 'not-seen', text: string): NewTimelineEntry {
+function buildEntry(
+  interval: ProbeInterval,
+  kind: 'finding-appeared' | 'finding-cleared' | 'not-seen',
+  text: string,
+): NewTimelineEntry {
   return {
-    happenedAt: seen.at,
+    happenedAt: interval.at,
     kind,
-    cluster: seen.cluster,
+    cluster: interval.cluster,
     run: null,
     incident: null,
     member: null,
@@ -201,14 +227,21 @@ function entry(seen: Seen, kind: 'finding-appeared' | 'finding-cleared' | 'not-s
   };
 }
 
-/** A value that can't be read counts as nothing remembered: the worst is one entry too many. */
-function parseRemembered(text: string | null, names: readonly MemberName[]): readonly Remembered[] {
+/** Parses the stored findings. An unreadable value counts as empty, which at worst causes a duplicate entry. */
+function parseStoredFindings(text: string | null, names: readonly MemberName[]): readonly StoredFinding[] {
   const value = parseJson(text);
-  const older = Object.entries(OLDER_TITLES.safeParse(value).data ?? {});
-  return REMEMBERED.safeParse(value).data ?? older.map(([id, title]) => ({ ...olderFinding(id, names), title }));
+  const legacy = Object.entries(LEGACY_TITLES.safeParse(value).data ?? {});
+  return (
+    STORED_FINDINGS.safeParse(value).data ??
+    legacy.map(([id, title]) => ({ ...parseLegacyFindingKey(id, names), title }))
+  );
 }
 
-const REMEMBERED = readableItems(
-  z.object({ kind: z.enum(FINDING_KINDS).nullable().catch(null), members: readableItems(MEMBER), title: z.string() }),
+const STORED_FINDINGS = lenientArray(
+  z.object({
+    kind: z.enum(FINDING_KINDS).nullable().catch(null),
+    members: lenientArray(STORED_MEMBER),
+    title: z.string(),
+  }),
 );
-const OLDER_TITLES = readableValues(z.string());
+const LEGACY_TITLES = lenientRecord(z.string());

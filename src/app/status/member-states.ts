@@ -1,28 +1,27 @@
 /**
- * What each member does and which revision it has, remembered from look to look, so that the timeline gets a structured entry
- * (`member-state`, `revision-changed`) when that changes and none otherwise. The lanes of a timeline are drawn from exactly these
- * entries. Owns the memory; reads the diagnosis and what a look found in the members' directories.
+ * Stores each member's state and revision between probes, so that the timeline gets a `member-state` or
+ * `revision-changed` entry only when one of them changes. The timeline chart's swimlanes are drawn from these entries.
  *
- * A look that saw nothing new moves only the time of the last look, which is kept in the process and written every few minutes: a
- * restart makes an interval wider, never wrong.
+ * A probe without changes only advances the last probe time, which is kept in memory and written every few minutes. A
+ * restart can therefore widen a recorded interval, but cannot make it wrong.
  */
 import { z } from 'zod';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
-import type { Sighting } from '../../domain/run/state-observation.ts';
+import type { StateObservation } from '../../domain/run/state-observation.ts';
 import { MEMBER_STATES, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Store } from '../../ports/store.ts';
-import { memberStateWords, revisionChangedWords } from '../../messages/looks.ts';
+import { formatMemberStateChange, formatRevisionChange } from '../../messages/looks.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { readableValues } from '../context/stored.ts';
+import { lenientRecord } from '../context/stored.ts';
 
-export interface MemberMemory {
-  /** When that look ended, ms UTC. */
+export interface MemberStateSnapshot {
+  /** End time of the probe, in ms since the epoch. */
   readonly at: number;
-  /** Member → what it did then. */
+  /** Each member's state at that time, by member name. */
   readonly states: Readonly<Record<string, MemberState>>;
-  /** Member → what it had installed when it answered last. */
+  /** What each member had installed when it last responded, by member name. */
   readonly revisions: Readonly<Record<string, Installed>>;
 }
 
@@ -31,9 +30,9 @@ interface Installed {
   readonly version: string | null;
 }
 
-export function memberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberMemory {
+export function computeMemberStates(observation: ClusterObservation, diagnosis: Diagnosis): MemberStateSnapshot {
   const patched = new Set(observation.members.filter(({ facts }) => hasPatch(facts)).map(({ member }) => member));
-  const states = diagnosis.members.map((each) => [each.member, stateOf(each, patched)] as const);
+  const states = diagnosis.members.map((each) => [each.member, getMemberState(each, patched)] as const);
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>
     revision === null ? [] : [[member, { revision, version }] as const],
   );
@@ -44,37 +43,46 @@ function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolea
   return (facts?.leftovers?.patchGlobal ?? null) !== null;
 }
 
-/** A daemon that serves has no use for a file that waits: what counts is that it serves. */
-function stateOf({ member, reachable, phase }: MemberAssessment, patched: ReadonlySet<MemberName>): MemberState {
+/**
+ * An online member counts as `serving` even if a patch file is present, because a running daemon does not read that
+ * file.
+ */
+function getMemberState({ member, reachable, phase }: MemberAssessment, patched: ReadonlySet<MemberName>): MemberState {
   if (!reachable) return 'unreachable';
   return phase !== 'serving' && patched.has(member) ? 'patched' : phase;
 }
 
-/** What a step saw while the look was under way is newer than what the look says of that member. */
-export function withSightings(look: MemberMemory, sightings: readonly Sighting[], begun: number): MemberMemory {
-  const newer = sightings.filter(({ at }) => at > begun).map(({ member, state }) => [member, state] as const);
-  return { ...look, states: { ...look.states, ...Object.fromEntries(newer) } };
+/** Overrides the probed states with those that steps observed after the probe started, which are newer. */
+export function withStepObservations(
+  probed: MemberStateSnapshot,
+  observations: readonly StateObservation[],
+  probeStartedAt: number,
+): MemberStateSnapshot {
+  const newer = observations
+    .filter(({ at }) => at > probeStartedAt)
+    .map(({ member, state }) => [member, state] as const);
+  return { ...probed, states: { ...probed.states, ...Object.fromEntries(newer) } };
 }
 
-interface Looks {
-  readonly before: MemberMemory | null;
-  readonly now: MemberMemory;
-  /** What steps saw between the two, oldest first. */
-  readonly sightings: readonly Sighting[];
+interface ProbePair {
+  readonly before: MemberStateSnapshot | null;
+  readonly now: MemberStateSnapshot;
+  /** The states that steps observed between the two probes, oldest first. */
+  readonly observations: readonly StateObservation[];
 }
 
 /**
- * One entry per member that does something else than it was last seen to do; every member at the first look. What a step saw before the
- * look did has the moment of that step.
+ * Returns one entry for each member whose state has changed, or for every member on the first probe. A change that a
+ * step observed first gets that step's timestamp.
  */
 export function memberStateEntries(
   cluster: ClusterName,
-  { before, now, sightings }: Looks,
+  { before, now, observations }: ProbePair,
   members: readonly MemberName[],
 ): readonly NewTimelineEntry[] {
   return members.flatMap((member) => {
     const state = now.states[member];
-    const step = sightings.findLast((one) => one.member === member);
+    const step = observations.findLast((one) => one.member === member);
     if (state === undefined || (before?.states[member] === state && (step === undefined || step.state === state)))
       return [];
     return [
@@ -86,30 +94,38 @@ export function memberStateEntries(
         incident: null,
         member,
         actor: 'lockstep',
-        text: memberStateWords(member, state),
+        text: formatMemberStateChange(member, state),
         evidence: null,
         state,
-        ...sinceOf(step, state, before?.states[member] === undefined ? null : before.at),
+        ...sinceField(step, state, before?.states[member] === undefined ? null : before.at),
       },
     ];
   });
 }
 
-function sinceOf(step: Sighting | undefined, state: MemberState, look: number | null): { readonly since?: number } {
+function sinceField(
+  step: StateObservation | undefined,
+  state: MemberState,
+  probed: number | null,
+): { readonly since?: number } {
   if (step !== undefined) return { since: step.state === state ? step.since : step.at };
-  return look === null ? {} : { since: look };
+  return probed === null ? {} : { since: probed };
 }
 
-/** One entry per member that has another revision than when it answered last; none for one that is seen for the first time. */
+/**
+ * Returns one entry for each member whose revision has changed since it last responded. A member seen for the first
+ * time gets none.
+ */
 export function revisionEntries(
   cluster: ClusterName,
-  before: MemberMemory | null,
-  now: MemberMemory,
+  before: MemberStateSnapshot | null,
+  now: MemberStateSnapshot,
   members: readonly MemberName[],
 ): readonly NewTimelineEntry[] {
   return members.flatMap((member) => {
-    const [had, has] = [before?.revisions[member], now.revisions[member]];
-    if (before === null || had === undefined || has === undefined || had.revision === has.revision) return [];
+    const [oldBuild, newBuild] = [before?.revisions[member], now.revisions[member]];
+    if (before === null || oldBuild === undefined || newBuild === undefined || oldBuild.revision === newBuild.revision)
+      return [];
     return [
       {
         happenedAt: now.at,
@@ -120,65 +136,68 @@ export function revisionEntries(
         incident: null,
         member,
         actor: 'lockstep',
-        text: revisionChangedWords(member, had, has),
+        text: formatRevisionChange(member, oldBuild, newBuild),
         evidence: null,
       },
     ];
   });
 }
 
-/** Longest time for which the moment of the last look is kept in the process alone, in ms. */
+/** Maximum time for which the last probe time is kept only in memory. */
 const FLUSH_MS = 5 * 60_000;
 
-interface Kept {
-  readonly memory: MemberMemory;
+interface CachedSnapshot {
+  readonly snapshot: MemberStateSnapshot;
   readonly writtenAt: number;
 }
 
-const kept = new WeakMap<object, Map<ClusterName, Kept>>();
+const caches = new WeakMap<object, Map<ClusterName, CachedSnapshot>>();
 
-function keptOf(store: object): Map<ClusterName, Kept> {
-  const found = kept.get(store) ?? new Map<ClusterName, Kept>();
-  kept.set(store, found);
-  return found;
+function getCache(store: object): Map<ClusterName, CachedSnapshot> {
+  const cache = caches.get(store) ?? new Map<ClusterName, CachedSnapshot>();
+  caches.set(store, cache);
+  return cache;
 }
 
-export async function findMemberMemory(
+export async function loadMemberStates(
   store: Pick<Store, 'getMeta'>,
   cluster: ClusterName,
-): Promise<MemberMemory | null> {
-  return keptOf(store).get(cluster)?.memory ?? parseMemory(await store.getMeta(keyOf(cluster)));
+): Promise<MemberStateSnapshot | null> {
+  return getCache(store).get(cluster)?.snapshot ?? parseSnapshot(await store.getMeta(metaKey(cluster)));
 }
 
-/** Written when something changed, or when the last write is a few minutes old. Members that did not answer keep their revision. */
-export async function saveMemberMemory(
+/**
+ * Writes to the store if something has changed or the last write is older than `FLUSH_MS`. Members that did not respond
+ * keep their last known revision.
+ */
+export async function saveMemberStates(
   store: Pick<Store, 'setMeta' | 'getMeta'>,
   cluster: ClusterName,
-  memory: MemberMemory,
+  snapshot: MemberStateSnapshot,
 ): Promise<void> {
-  const before = await findMemberMemory(store, cluster);
-  const now = { ...memory, revisions: { ...before?.revisions, ...memory.revisions } };
-  const writtenAt = keptOf(store).get(cluster)?.writtenAt ?? null;
+  const before = await loadMemberStates(store, cluster);
+  const now = { ...snapshot, revisions: { ...before?.revisions, ...snapshot.revisions } };
+  const writtenAt = getCache(store).get(cluster)?.writtenAt ?? null;
   const isSame = before !== null && JSON.stringify({ ...before, at: 0 }) === JSON.stringify({ ...now, at: 0 });
   if (isSame && writtenAt !== null && Math.abs(now.at - writtenAt) < FLUSH_MS) {
-    keptOf(store).set(cluster, { memory: now, writtenAt });
+    getCache(store).set(cluster, { snapshot: now, writtenAt });
     return;
   }
-  await store.setMeta(keyOf(cluster), JSON.stringify(now));
-  keptOf(store).set(cluster, { memory: now, writtenAt: now.at });
+  await store.setMeta(metaKey(cluster), JSON.stringify(now));
+  getCache(store).set(cluster, { snapshot: now, writtenAt: now.at });
 }
 
-function keyOf(cluster: ClusterName): string {
+function metaKey(cluster: ClusterName): string {
   return `members:${cluster}`;
 }
 
-/** A value that can't be read counts as nothing remembered: the worst is one entry too many. */
-function parseMemory(text: string | null): MemberMemory | null {
-  return MEMORY.safeParse(parseJson(text)).data ?? null;
+/** Parses the stored states. An unreadable value counts as absent, which at worst causes a duplicate entry. */
+function parseSnapshot(text: string | null): MemberStateSnapshot | null {
+  return SNAPSHOT.safeParse(parseJson(text)).data ?? null;
 }
 
-const MEMORY = z.object({
+const SNAPSHOT = z.object({
   at: z.number(),
-  states: readableValues(z.enum(MEMBER_STATES)),
-  revisions: readableValues(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
+  states: lenientRecord(z.enum(MEMBER_STATES)),
+  revisions: lenientRecord(z.object({ revision: z.string(), version: z.string().nullable().catch(null) })).catch({}),
 });

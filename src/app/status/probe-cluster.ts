@@ -1,17 +1,17 @@
-/** Probes and diagnoses a cluster for a command, and probes again while the result is inconclusive. Probes only read. */
+/** Probes and diagnoses a cluster for a command, and retries while the result is inconclusive. Probes are read-only. */
 import { diagnose } from '../../domain/diagnosis/index.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import type { RefusalCode } from '../../domain/plan/refusal.ts';
 import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../domain/planner/inconclusive.ts';
-import { PATIENCE_MS } from '../../engine/reprobe.ts';
+import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
 import { PROBE_TIMEOUT_MS } from '../../probe/probe.ts';
-import type { Call } from '../context/command-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 
 export interface ProbePolicy {
-  /** For one probe of one member. */
+  /** Timeout for one probe of one member. */
   readonly timeoutMs: number;
   readonly maxAttempts: number;
   /** No further probe starts once this much time has passed since the first one began. */
@@ -21,13 +21,13 @@ export interface ProbePolicy {
 
 export interface ProbeListener {
   readonly onMember?: (member: MemberObservation) => void;
-  /** Before the pause that precedes the second and each later attempt. */
+  /** Called before the delay that precedes each retry. */
   readonly onRetry?: (attempt: number, maxAttempts: number) => void;
 }
 
 export const RETRY_PAUSE_MS = 1_500;
 
-/** For commands that report: a prompt answer that names its gaps is better than a late one. */
+/** The policy for reporting commands, where a prompt but incomplete reply is better than a late one. */
 export const REPORT_POLICY: ProbePolicy = {
   timeoutMs: PROBE_TIMEOUT_MS,
   maxAttempts: 3,
@@ -35,12 +35,14 @@ export const REPORT_POLICY: ProbePolicy = {
   isInconclusive: isProbeIncomplete,
 };
 
-/** For commands that plan. `refusalCodes` is empty when the probe leads to a plan. */
+/**
+ * Returns the policy for planning commands. `refusalCodes` returns an empty list if the probe result leads to a plan.
+ */
 export function planningPolicy(
   refusalCodes: (result: ProbeResult) => readonly RefusalCode[] | Promise<readonly RefusalCode[]>,
 ): ProbePolicy {
   return {
-    timeoutMs: PATIENCE_MS,
+    timeoutMs: RUN_PROBE_TIMEOUT_MS,
     maxAttempts: 6,
     retryWithinMs: 90_000,
     async isInconclusive(result) {
@@ -50,9 +52,9 @@ export function planningPolicy(
   };
 }
 
-/** Returns the last probe, which may still be inconclusive. */
+/** Returns the result of the last attempt, which may still be inconclusive. */
 export async function probeCluster(
-  { deps, detached }: Call,
+  { deps, detached }: CommandContext,
   cluster: ClusterConfig,
   { timeoutMs, maxAttempts, retryWithinMs, isInconclusive }: ProbePolicy,
   { onMember = () => undefined, onRetry }: ProbeListener = {},
@@ -70,7 +72,7 @@ export async function probeCluster(
   }
 }
 
-/** One probe answers everyone who asked while it ran. */
+/** Caches the diagnosis per observation, because concurrent commands share one probe. */
 const DIAGNOSES = new WeakMap<ClusterObservation, Diagnosis>();
 
 function diagnoseOnce({ releases }: AppDeps, observation: ClusterObservation): Diagnosis {

@@ -1,176 +1,188 @@
-/** `timeline`: what is on record of an incident, a cluster, a run or everything that the person may see; in the thread, or as a file. */
+/**
+ * Implements `timeline`: shows the entries of an incident, a run, a cluster or everything that the user may view, as a
+ * card or as a file.
+ */
 import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { FilePart, Rendered } from '../../ports/chat.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
-import { FORMAT_WORDS, type ReportFormat } from '../../report/formats.ts';
-import { noTimelineWords } from '../../messages/answers/lines.ts';
-import { noPictureWords, noteNext, perhapsArchived } from '../../messages/answers/timelines.ts';
-import { answerProblem } from '../context/answer.ts';
+import { REPORT_FORMAT_INFO, type ReportFormat } from '../../report/formats.ts';
+import { formatUnknownTimelineSubject } from '../../messages/answers/lines.ts';
+import { formatImageRenderError, buildNoteCommand, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
+import { replyWithProblem } from '../context/answer.ts';
 import { visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { findCluster } from '../context/clusters.ts';
-import { isConsoleAlone } from '../context/console-alone.ts';
+import { isStandaloneConsole } from '../context/console-alone.ts';
 import { chooseIncident, findThreadCard } from '../incident/incident-choice.ts';
-import { isIdPrefix, readName, withoutMarks } from '../parser/name-word.ts';
-import { fileOf, subjectOf, type Reported } from './report.ts';
+import { isIdPrefix, matchName, trimPunctuation } from '../parser/name-word.ts';
+import { renderExportFile, loadReportSubject, type ExportScope } from './report.ts';
 import { chooseRun } from '../run/run-choice.ts';
 import { suggest } from '../parser/suggest.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-const MOST_SHOWN = 100;
-/** Of a file for a chat: while it is written nobody else is answered, which has to be over before anybody notices. */
-const MOST_IN_FILE = 2_000;
+const MAX_CARD_ENTRIES = 100;
+/**
+ * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
+ * users notice.
+ */
+const MAX_FILE_ENTRIES = 2_000;
 
-/** What was asked for, and what to type next. */
-interface Found extends Omit<Reported, 'entries'> {
-  /** The entries are those that fit any of them. */
+/** The resolved subject of the command, and the next command to suggest. */
+interface TimelineTarget extends Omit<ExportScope, 'entries'> {
+  /** An entry is included if it matches any of these queries. */
   readonly queries: readonly TimelineQuery[];
   readonly next: string;
 }
 
-/** Its newest entries, and how many there are in all. */
-interface Read extends Reported {
+/** The subject's newest entries, and the total number of entries. */
+interface LoadedTimeline extends ExportScope {
   readonly all: number;
 }
 
-async function read({ deps }: Call, found: Found, most: number): Promise<Read> {
+async function loadEntries({ deps }: CommandContext, target: TimelineTarget, limit: number): Promise<LoadedTimeline> {
   const parts: TimelineEntry[] = [];
-  let all = 0;
-  for (const query of found.queries) {
-    parts.push(...(await deps.store.listTimeline({ ...query, limit: most })));
-    all += await deps.store.countTimeline(query);
+  let total = 0;
+  for (const query of target.queries) {
+    parts.push(...(await deps.store.listTimeline({ ...query, limit })));
+    total += await deps.store.countTimeline(query);
   }
-  const entries = parts.toSorted((a, b) => a.sequence - b.sequence).slice(-most);
-  return { ...found, entries, all };
+  const entries = parts.toSorted((a, b) => a.sequence - b.sequence).slice(-limit);
+  return { ...target, entries, all: total };
 }
 
 /**
- * `about` is a cluster's name, a run's or an incident's id; null means the incident of this thread, else everything. Without a
- * format it is a card, with a picture where one can be drawn.
+ * `about` is a cluster name, run ID or incident ID. Null selects the incident of the current thread, or otherwise
+ * everything. Without a format, the reply is a card, with a chart if one can be rendered.
  */
-export async function showTimeline(call: Call, about: string | null, format: ReportFormat | null): Promise<void> {
-  const found = await find(call, about);
-  if (found === null) return;
-  await (format === null ? postCard(call, found) : postFile(call, found, format));
+export async function showTimeline(
+  ctx: CommandContext,
+  about: string | null,
+  format: ReportFormat | null,
+): Promise<void> {
+  const target = await resolveTarget(ctx, about);
+  if (target === null) return;
+  await (format === null ? postCard(ctx, target) : postFile(ctx, target, format));
 }
 
-/** Null when the person was told why there is nothing. */
-async function find(call: Call, about: string | null): Promise<Found | null> {
-  const card = about === null ? await findThreadCard(call) : null;
-  if (card?.subject.kind === 'incident') return ofIncident(call, card.subject.incident);
-  if (about === null) return everything(call);
-  const names = visibleClusters(call.person, call.deps.clusters).map((each) => each.name);
-  const named = readName(names, about)?.name;
-  const cluster = named === undefined ? undefined : findCluster(call.deps, named);
+/** Returns null after replying with the reason why no subject was found. */
+async function resolveTarget(ctx: CommandContext, about: string | null): Promise<TimelineTarget | null> {
+  const card = about === null ? await findThreadCard(ctx) : null;
+  if (card?.subject.kind === 'incident') return resolveIncidentTarget(ctx, card.subject.incident);
+  if (about === null) return buildEverythingTarget(ctx);
+  const names = visibleClusters(ctx.person, ctx.deps.clusters).map((each) => each.name);
+  const named = matchName(names, about)?.name;
+  const cluster = named === undefined ? undefined : findCluster(ctx.deps, named);
   if (cluster !== undefined) {
     const { name } = cluster;
     const queries = [{ cluster: name }];
     return { kind: 'cluster', name, cluster: name, incident: null, queries, next: `status ${name}` };
   }
-  const id = withoutMarks(about).toLowerCase();
-  if (isIdPrefix('run', id)) return ofRun(call, id);
-  if (isIdPrefix('incident', id)) return ofIncident(call, id);
-  const near = suggest(withoutMarks(about), names);
-  await answerProblem(call, {
+  const id = trimPunctuation(about).toLowerCase();
+  if (isIdPrefix('run', id)) return resolveRunTarget(ctx, id);
+  if (isIdPrefix('incident', id)) return resolveIncidentTarget(ctx, id);
+  const suggestion = suggest(trimPunctuation(about), names);
+  await replyWithProblem(ctx, {
     code: 'unknown-cluster',
-    text: noTimelineWords(about, near),
-    next: bare(`timeline ${near ?? names[0] ?? ''}`.trim()),
+    text: formatUnknownTimelineSubject(about, suggestion),
+    next: unprefixedCommand(`timeline ${suggestion ?? names[0] ?? ''}`.trim()),
   });
   return null;
 }
 
-async function ofRun(call: Call, id: string): Promise<Found | null> {
-  const chosen = await chooseRun(call, { id, fits: [], command: 'timeline' });
+async function resolveRunTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
+  const chosen = await chooseRun(ctx, { id, fits: [], command: 'timeline' });
   if (!chosen.ok) {
-    await tellNotFound(call, id, chosen.error);
+    await replyNotFound(ctx, id, chosen.error);
     return null;
   }
-  const { cluster, id: run }: { readonly cluster: Reported['cluster']; readonly id: RunId } = chosen.value;
+  const { cluster, id: run }: { readonly cluster: ExportScope['cluster']; readonly id: RunId } = chosen.value;
   return { kind: 'run', name: run, cluster, incident: null, queries: [{ run }], next: `runs ${run}` };
 }
 
-async function ofIncident(call: Call, id: string): Promise<Found | null> {
-  const chosen = await chooseIncident(call, { id, cluster: null, fits: [], command: 'timeline' });
+async function resolveIncidentTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
+  const chosen = await chooseIncident(ctx, { id, cluster: null, fits: [], command: 'timeline' });
   if (!chosen.ok) {
-    await tellNotFound(call, id, chosen.error);
+    await replyNotFound(ctx, id, chosen.error);
     return null;
   }
   const incident = chosen.value;
-  const next = incident.state === 'resolved' ? `status ${incident.cluster}` : noteNext(incident.id);
+  const next = incident.state === 'resolved' ? `status ${incident.cluster}` : buildNoteCommand(incident.id);
   const queries = [{ incident: incident.id }];
   return { kind: 'incident', name: incident.id, cluster: incident.cluster, incident, queries, next };
 }
 
-/** An id that the database does not know may have been archived. */
-async function tellNotFound(call: Call, id: string, answer: Rendered): Promise<void> {
-  const { data } = answer;
+/**
+ * Replies with the lookup error. For an unknown ID, adds a hint that it may have been archived, if any archive exists.
+ */
+async function replyNotFound(ctx: CommandContext, id: string, errorReply: RenderedMessage): Promise<void> {
+  const { data } = errorReply;
   const isUnknown = data?.kind === 'problem' && (data.code === 'unknown-run' || data.code === 'unknown-incident');
-  if (!isUnknown) return call.tell(answer);
-  const notes = await call.deps.store.listTimeline({ cluster: null, kind: 'note' });
-  if (!notes.some(({ says }) => says?.some(({ code }) => code === 'archived'))) return call.tell(answer);
-  const { text, next } = perhapsArchived(id);
-  await answerProblem(call, { code: data.code, text: `${data.text} ${text}`, next });
+  if (!isUnknown) return ctx.replyPrivately(errorReply);
+  const notes = await ctx.deps.store.listTimeline({ cluster: null, kind: 'note' });
+  if (!notes.some(({ says }) => says?.some(({ code }) => code === 'archived'))) return ctx.replyPrivately(errorReply);
+  const { text, next } = formatMaybeArchivedHint(id);
+  await replyWithProblem(ctx, { code: data.code, text: `${data.text} ${text}`, next });
 }
 
-function everything(call: Call): Found {
-  const visible = visibleClusters(call.person, call.deps.clusters).map(({ name }) => ({ cluster: name }));
+function buildEverythingTarget(ctx: CommandContext): TimelineTarget {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => ({ cluster: name }));
   const queries = [{ cluster: null }, ...visible];
   return { kind: 'everything', name: 'everything', cluster: null, incident: null, queries, next: 'status' };
 }
 
-async function postCard(call: Call, found: Found): Promise<void> {
-  const shown = await read(call, found, MOST_SHOWN);
-  const picture = await pictureOf(call, shown);
+async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {
+  const shown = await loadEntries(ctx, target, MAX_CARD_ENTRIES);
+  const chart = await renderChart(ctx, shown);
   const message = timelineMessage({
-    about: found.name,
+    about: target.name,
     entries: shown.entries,
     omitted: shown.all - shown.entries.length,
-    next: found.next,
-    picture: picture?.name ?? null,
+    next: target.next,
+    picture: chart?.name ?? null,
   });
   const data = timelineData(shown.entries);
-  await call.post(picture === null ? { message, data } : { message, data, files: [picture] });
+  await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
 }
 
-/** Of everything at once there is none: the clusters have nothing to do with one another. */
-async function pictureOf({ deps }: Call, found: Reported): Promise<FilePart | null> {
-  if (found.kind === 'everything' || found.entries.length === 0 || deps.picture === undefined) return null;
-  const file = await fileOf(deps, await subjectOf(deps, found), 'png');
+/** Renders the chart. There is none for `everything`, because the clusters are unrelated. */
+async function renderChart({ deps }: CommandContext, target: ExportScope): Promise<FileAttachment | null> {
+  if (target.kind === 'everything' || target.entries.length === 0 || deps.picture === undefined) return null;
+  const file = await renderExportFile(deps, await loadReportSubject(deps, target), 'png');
   if (file.ok) return file.value;
   deps.log.warn('a picture could not be drawn', { reason: file.error });
   return null;
 }
 
-async function postFile(call: Call, found: Found, format: ReportFormat): Promise<void> {
-  // Nobody else waits for that process: it writes all of it.
-  const isAlone = isConsoleAlone(call.deps.chats);
-  const written = await read(call, found, isAlone ? Number.MAX_SAFE_INTEGER : MOST_IN_FILE);
-  if (!isAlone) await call.deps.timers.sleep(0);
-  const subject = await subjectOf(call.deps, written);
-  if (!isAlone) await call.deps.timers.sleep(0);
-  const file = await fileOf(call.deps, subject, format);
+async function postFile(ctx: CommandContext, target: TimelineTarget, format: ReportFormat): Promise<void> {
+  // A standalone console has no other users to block, so it exports all entries.
+  const isStandalone = isStandaloneConsole(ctx.deps.chats);
+  const exported = await loadEntries(ctx, target, isStandalone ? Number.MAX_SAFE_INTEGER : MAX_FILE_ENTRIES);
+  if (!isStandalone) await ctx.deps.timers.sleep(0);
+  const subject = await loadReportSubject(ctx.deps, exported);
+  if (!isStandalone) await ctx.deps.timers.sleep(0);
+  const file = await renderExportFile(ctx.deps, subject, format);
   if (!file.ok) {
-    await answerProblem(call, {
+    await replyWithProblem(ctx, {
       code: 'internal',
-      text: noPictureWords(file.error),
-      next: bare(`timeline ${found.name === 'everything' ? '' : `${found.name} `}--format svg`),
+      text: formatImageRenderError(file.error),
+      next: unprefixedCommand(`timeline ${target.name === 'everything' ? '' : `${target.name} `}--format svg`),
     });
     return;
   }
   const { name, bytes } = file.value;
   const message = fileMessage({
-    about: found.name,
-    format: FORMAT_WORDS[format].name,
+    about: target.name,
+    format: REPORT_FORMAT_INFO[format].name,
     file: name,
     bytes: bytes.byteLength,
     entries: subject.entries.length,
-    all: written.all,
+    all: exported.all,
     range: subject.range,
     head: subject.head,
-    isPicture: format === 'png',
-    next: found.next,
+    isImage: format === 'png',
+    next: target.next,
   });
-  await call.post({ message, data: timelineData(written.entries.slice(-MOST_SHOWN)), files: [file.value] });
+  await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_CARD_ENTRIES)), files: [file.value] });
 }

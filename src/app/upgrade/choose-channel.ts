@@ -1,55 +1,65 @@
 /**
- * What snapd must track and hold so that its next refresh neither undoes nor extends an upgrade. Installing a file keeps the tracked
- * channel, and the next refresh goes to that channel's head. Pure.
+ * Decides which channel snapd must track, and whether to hold refreshes, so that the next refresh neither reverts an
+ * upgrade nor goes beyond it. Installing a snap file keeps the tracked channel, and the next refresh installs that
+ * channel's head.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { fitsChannel, type ReleaseTable, snapTrackOf } from '../../domain/observation/release.ts';
-import type { NoTarget } from '../../messages/answers/upgrade.ts';
-import { headOf, type Known, RISKS, type UpgradeTarget } from './choose-revision.ts';
+import { matchesChannel, type ReleaseTable, findSnapTrack } from '../../domain/observation/release.ts';
+import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
+import { findChannelHead, type UpgradeCandidates, RISKS, type UpgradeTarget } from './choose-revision.ts';
 
 export interface Tracking {
-  /** All members switch to it; null where each keeps its own. */
+  /** The channel that all members switch to, or null if each keeps its current one. */
   readonly channel: string | null;
-  /** The head of the channel is not the target, or is not known. */
+  /** Whether to hold refreshes, because the channel's head differs from the target or is unknown. */
   readonly hold: boolean;
 }
 
-/** `version`: as the staged snap calls itself. */
+/** `version` is the version that the staged snap reports. */
 export function chooseTracking(
-  known: Known,
-  { revisions, askedChannel }: UpgradeTarget,
+  candidates: UpgradeCandidates,
+  { revisions, requestedChannel }: UpgradeTarget,
   version: string,
   releases: ReleaseTable,
-): Result<Tracking, NoTarget> {
+): Result<Tracking, UpgradeTargetError> {
   const isHead = (channel: string | null): boolean =>
-    known.members.every((member) => {
+    candidates.members.every((member) => {
       const revision = revisions.get(member.member) ?? '';
       // snapd never refreshes a local build.
-      return revision.startsWith('x') || nextRevision(known, member.member, channel) === revision;
+      return revision.startsWith('x') || nextRevision(candidates, member.member, channel) === revision;
     });
-  const tracked = known.members.map(({ tracking }) => tracking);
-  if (askedChannel !== null) {
-    const channel = tracked.every((one) => one === askedChannel) ? null : askedChannel;
+  const tracked = candidates.members.map(({ tracking }) => tracking);
+  if (requestedChannel !== null) {
+    const channel = tracked.every((one) => one === requestedChannel) ? null : requestedChannel;
     return ok({ channel, hold: !isHead(channel) });
   }
-  if (tracked.every((one) => one === null || fitsChannel(version, one)))
+  if (tracked.every((one) => one === null || matchesChannel(version, one)))
     return ok({ channel: null, hold: !isHead(null) });
-  const track = snapTrackOf(releases, version);
-  const listed = [...known.heads.values()].flat();
+  const track = findSnapTrack(releases, version);
+  const listed = [...candidates.heads.values()].flat();
   if (track === null || (listed.length > 0 && !listed.some(({ channel }) => channel.startsWith(`${track}/`)))) {
     return err({ of: 'no-track', version });
   }
-  // A riskier channel is never chosen unasked: it would bring more than this one release.
+  // Never pick a riskier channel unless it was requested, because it would bring in more than this one release.
   const channel = `${track}/${RISKS[0]}`;
   return ok({ channel, hold: !isHead(channel) });
 }
 
-/** What a refresh would install on that member. Its own offer knows about its cohort and branch; the list of channels does not. */
-function nextRevision({ members, offers, heads }: Known, name: MemberName, channel: string | null): string | null {
+/**
+ * Returns the revision that a refresh would install on the member. The member's own available update is preferred,
+ * because it accounts for the cohort and branch, while the channel list does not.
+ */
+function nextRevision(
+  { members, offers, heads }: UpgradeCandidates,
+  name: MemberName,
+  channel: string | null,
+): string | null {
   const member = members.find((one) => one.member === name);
-  const offer = channel === null ? offers.get(name) : undefined;
-  if (offer?.kind === 'offered') return offer.revision;
-  if (offer?.kind === 'up-to-date') return member?.revision ?? null;
-  return headOf(heads.get(member?.architecture ?? '') ?? [], channel ?? member?.tracking ?? '')?.revision ?? null;
+  const update = channel === null ? offers.get(name) : undefined;
+  if (update?.kind === 'offered') return update.revision;
+  if (update?.kind === 'up-to-date') return member?.revision ?? null;
+  return (
+    findChannelHead(heads.get(member?.architecture ?? '') ?? [], channel ?? member?.tracking ?? '')?.revision ?? null
+  );
 }

@@ -1,84 +1,94 @@
 /**
- * Which revision an upgrade leads to: the newest of the channel that the members track, or the version, revision or channel that was named. Revisions are counted
- * per architecture, so each has its own. Pure: what members, store and table say comes in.
+ * Chooses the target revision of an upgrade: the latest in the tracked channel, or the requested version, revision or
+ * channel. Snap revisions are numbered per architecture, so each architecture has its own target. All data is passed
+ * in.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
-import type { OfferAnswer } from '../../domain/observation/offer.ts';
-import { releaseOf } from '../../domain/observation/release.ts';
+import type { UpdateCheckResult } from '../../domain/observation/offer.ts';
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type { ChannelHead } from '../../domain/observation/staging.ts';
-import type { NoTarget } from '../../messages/answers/upgrade.ts';
+import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
 
 interface Build {
   readonly revision: string;
-  /** Null where only the revision was named. */
+  /** Null if only the revision is known. */
   readonly version: string | null;
 }
 
 export interface UpgradeTarget {
-  /** `6/stable`; null where a version, a revision or nothing was named. */
-  readonly askedChannel: string | null;
+  /** The requested channel, such as `6/stable`. Null if a version, a revision or nothing was requested. */
+  readonly requestedChannel: string | null;
   readonly revisions: ReadonlyMap<MemberName, string>;
   readonly version: string | null;
-  /** What the plan is asked for: the revision, or the version where members have several. */
+  /** The target to pass to the planner: the revision, or the version if the members have different architectures. */
   readonly to: string;
 }
 
-interface KnownMember extends Pick<MemberAssessment, 'member' | 'architecture' | 'revision' | 'version'> {
-  /** The channel that it follows; a branch is shortened to `…`. */
+interface UpgradeMember extends Pick<MemberAssessment, 'member' | 'architecture' | 'revision' | 'version'> {
+  /** The channel that the member tracks. A branch name is shortened to `…`. */
   readonly tracking: string | null;
 }
 
-export interface Known {
-  readonly members: readonly KnownMember[];
-  /** As typed; null for the newest. */
+export interface UpgradeCandidates {
+  readonly members: readonly UpgradeMember[];
+  /** The target as typed, or null for the latest release. */
   readonly to: string | null;
-  readonly offers: ReadonlyMap<MemberName, OfferAnswer>;
-  /** By architecture. */
+  readonly offers: ReadonlyMap<MemberName, UpdateCheckResult>;
+  /** The channel heads, by architecture. */
   readonly heads: ReadonlyMap<string, readonly ChannelHead[]>;
-  /** Builds of that version which members still keep, by architecture. */
+  /** Revisions of the requested version that are still on the members, by architecture. */
   readonly kept: ReadonlyMap<string, string>;
 }
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
-/** Lowest first. */
+/** Snap risk levels, from the lowest risk to the highest. */
 export const RISKS = ['stable', 'candidate', 'beta', 'edge'] as const;
 
-export function chooseTarget(known: Known): Result<UpgradeTarget, NoTarget> {
-  const askedChannel = channelIn(known);
-  const architectures = [...new Set(known.members.map(({ architecture }) => architecture ?? ''))];
+export function chooseTarget(candidates: UpgradeCandidates): Result<UpgradeTarget, UpgradeTargetError> {
+  const requestedChannel = parseRequestedChannel(candidates);
+  const architectures = [...new Set(candidates.members.map(({ architecture }) => architecture ?? ''))];
   const builds = new Map<string, Build>();
   for (const architecture of architectures) {
-    const build = buildFor(known, architecture, askedChannel);
+    const build = findBuild(candidates, architecture, requestedChannel);
     if (build === null) {
-      return err(askedChannel === null ? notFound(known, architecture) : { of: 'no-channel', channel: askedChannel });
+      return err(
+        requestedChannel === null
+          ? explainMissingTarget(candidates, architecture)
+          : { of: 'no-channel', channel: requestedChannel },
+      );
     }
     builds.set(architecture, build);
   }
   const [first] = builds.values();
-  if (first === undefined) return err(notFound(known, ''));
-  if (builds.size > 1 && known.to !== null && REVISION.test(known.to.trim()))
+  if (first === undefined) return err(explainMissingTarget(candidates, ''));
+  if (builds.size > 1 && candidates.to !== null && REVISION.test(candidates.to.trim()))
     return err({ of: 'several-architectures' });
   const revisions = new Map(
-    known.members.map(({ member, architecture }) => [member, builds.get(architecture ?? '')?.revision ?? '']),
+    candidates.members.map(({ member, architecture }) => [member, builds.get(architecture ?? '')?.revision ?? '']),
   );
-  if (known.members.every(({ member, revision }) => revision === revisions.get(member))) {
+  if (candidates.members.every(({ member, revision }) => revision === revisions.get(member))) {
     const { revision, version } = first;
-    const switchTo = known.members.every(({ tracking }) => tracking === askedChannel) ? null : askedChannel;
-    return err({ of: 'there-already', revision, version, isNewest: known.to === null, switchTo });
+    const switchTo = candidates.members.every(({ tracking }) => tracking === requestedChannel)
+      ? null
+      : requestedChannel;
+    return err({ of: 'there-already', revision, version, isNewest: candidates.to === null, switchTo });
   }
   return ok({
     revisions,
-    askedChannel,
+    requestedChannel,
     version: first.version,
     to: builds.size === 1 ? first.revision : (first.version ?? ''),
   });
 }
 
-/** As `snap` reads it: a risk alone stays in the tracked track, and `latest` alone is its stable channel. */
-function channelIn({ to, members }: Known): string | null {
+/**
+ * Returns the requested channel, resolved as `snap` does: a bare risk level uses the tracked track, and `latest` means
+ * `latest/stable`.
+ */
+function parseRequestedChannel({ to, members }: UpgradeCandidates): string | null {
   const text = to?.trim() ?? '';
   if (text === 'latest') return 'latest/stable';
   if (!RISKS.some((risk) => risk === text)) return text.includes('/') ? text : null;
@@ -86,64 +96,71 @@ function channelIn({ to, members }: Known): string | null {
   return track === undefined ? text : `${track}/${text}`;
 }
 
-/** A channel without a release of its own follows the next safer one of its track. A branch is not listed, and counts as its channel. */
-export function headOf(heads: readonly ChannelHead[], channel: string): ChannelHead | null {
+/**
+ * Returns the channel's current release. A channel without one follows the next safer channel of its track. Branches
+ * are not listed, so a branch resolves to its channel.
+ */
+export function findChannelHead(heads: readonly ChannelHead[], channel: string): ChannelHead | null {
   const [track, risk] = channel.split('/');
   const followed = RISKS.slice(0, RISKS.findIndex((one) => one === risk) + 1).toReversed();
   return followed.flatMap((one) => heads.filter((head) => head.channel === `${track}/${one}`))[0] ?? null;
 }
 
-function buildFor(known: Known, architecture: string, channel: string | null): Build | null {
-  if (known.to === null) return newest(known, architecture);
-  if (channel === null) return named(known, architecture, known.to.trim());
-  return channel.split('/').length === 2 ? headOf(known.heads.get(architecture) ?? [], channel) : null;
+function findBuild(candidates: UpgradeCandidates, architecture: string, channel: string | null): Build | null {
+  if (candidates.to === null) return findLatestBuild(candidates, architecture);
+  if (channel === null) return findRequestedBuild(candidates, architecture, candidates.to.trim());
+  return channel.split('/').length === 2 ? findChannelHead(candidates.heads.get(architecture) ?? [], channel) : null;
 }
 
-/** Where the store lets some members have it before others, the newest that one of them is offered. */
-function newest({ members, offers, heads }: Known, architecture: string): Build | null {
+/**
+ * Returns the latest build. During a progressive release, this is the newest revision that is available to any member.
+ */
+function findLatestBuild({ members, offers, heads }: UpgradeCandidates, architecture: string): Build | null {
   const builds = members
     .filter((member) => (member.architecture ?? '') === architecture)
     .flatMap(({ member, revision, version }): Build[] => {
-      const offer = offers.get(member);
-      if (offer?.kind === 'offered') return [offer];
-      return offer?.kind === 'up-to-date' && revision !== null ? [{ revision, version }] : [];
+      const update = offers.get(member);
+      if (update?.kind === 'offered') return [update];
+      return update?.kind === 'up-to-date' && revision !== null ? [{ revision, version }] : [];
     });
   const [highest] = builds.toSorted((a, b) => Number(b.revision) - Number(a.revision));
-  return highest ?? headOf(heads.get(architecture) ?? [], members[0]?.tracking ?? '');
+  return highest ?? findChannelHead(heads.get(architecture) ?? [], members[0]?.tracking ?? '');
 }
 
-function named(known: Known, architecture: string, to: string): Build | null {
-  const own = known.members.filter((member) => (member.architecture ?? '') === architecture);
+function findRequestedBuild(candidates: UpgradeCandidates, architecture: string, to: string): Build | null {
+  const sameArchitecture = candidates.members.filter((member) => (member.architecture ?? '') === architecture);
   const builds: readonly Build[] = [
-    ...own.flatMap(({ member }) => {
-      const offer = known.offers.get(member);
-      return offer?.kind === 'offered' ? [offer] : [];
+    ...sameArchitecture.flatMap(({ member }) => {
+      const update = candidates.offers.get(member);
+      return update?.kind === 'offered' ? [update] : [];
     }),
-    ...(known.heads.get(architecture) ?? []).toSorted((a, b) => rankOf(a) - rankOf(b)),
-    ...own.flatMap(({ revision, version }) => (revision === null ? [] : [{ revision, version }])),
+    ...(candidates.heads.get(architecture) ?? []).toSorted((a, b) => getChannelRank(a) - getChannelRank(b)),
+    ...sameArchitecture.flatMap(({ revision, version }) => (revision === null ? [] : [{ revision, version }])),
   ];
   if (REVISION.test(to)) return builds.find(({ revision }) => revision === to) ?? { revision: to, version: null };
-  const fitting = builds.find(({ version }) => version !== null && (version === to || releaseOf(version) === to));
-  if (fitting !== undefined) return fitting;
-  const kept = known.kept.get(architecture);
-  return kept === undefined ? null : { revision: kept, version: to };
+  const matching = builds.find(
+    ({ version }) => version !== null && (version === to || parseReleaseVersion(version) === to),
+  );
+  if (matching !== undefined) return matching;
+  const retainedRevision = candidates.kept.get(architecture);
+  return retainedRevision === undefined ? null : { revision: retainedRevision, version: to };
 }
 
-/** Of several builds of one version, the one in its own track and with the lowest risk comes first. */
-function rankOf({ channel }: ChannelHead): number {
+/** Sort key for builds of the same version, which prefers a version track over `latest`, and then the lowest risk. */
+function getChannelRank({ channel }: ChannelHead): number {
   const [track, risk] = channel.split('/');
   return (track === 'latest' ? RISKS.length : 0) + RISKS.findIndex((one) => one === risk);
 }
 
-function notFound({ to, members, offers }: Known, architecture: string): NoTarget {
+function explainMissingTarget({ to, members, offers }: UpgradeCandidates, architecture: string): UpgradeTargetError {
   if (to !== null) return { of: 'no-version', to };
-  const silent = members.find((member) => (member.architecture ?? '') === architecture)?.member ?? null;
-  const offer = silent === null ? undefined : offers.get(silent);
-  if (silent !== null && offer?.kind === 'unknown' && offer.text.includes('marked offline')) {
-    const own = members.filter((member) => (member.architecture ?? '') === architecture);
-    const revisions = [...new Set(own.flatMap(({ revision }) => revision ?? []))];
+  const firstMember = members.find((member) => (member.architecture ?? '') === architecture)?.member ?? null;
+  const update = firstMember === null ? undefined : offers.get(firstMember);
+  if (firstMember !== null && update?.kind === 'unknown' && update.text.includes('marked offline')) {
+    const sameArchitecture = members.filter((member) => (member.architecture ?? '') === architecture);
+    const revisions = [...new Set(sameArchitecture.flatMap(({ revision }) => revision ?? []))];
     const [highest = null] = revisions.length > 1 ? revisions.toSorted((a, b) => Number(b) - Number(a)) : [];
-    return { of: 'store-closed', member: silent, revision: highest };
+    return { of: 'store-closed', member: firstMember, revision: highest };
   }
-  return { of: 'store-silent', member: silent, why: offer?.kind === 'unknown' ? offer.text : null };
+  return { of: 'store-silent', member: firstMember, why: update?.kind === 'unknown' ? update.text : null };
 }

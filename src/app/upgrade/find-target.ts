@@ -1,31 +1,41 @@
-/** Asks the members what the store offers them, and no more than it takes. */
+/** Queries the members for the snap releases that are available to them, with as few requests as possible. */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import type { OfferAnswer } from '../../domain/observation/offer.ts';
+import type { UpdateCheckResult } from '../../domain/observation/offer.ts';
 import type { ChannelHead } from '../../domain/observation/staging.ts';
-import { requestedTarget } from '../../domain/strategies/shared/target-build.ts';
-import { viewOf } from '../../domain/strategies/shared/view.ts';
+import { resolveRequestedTarget } from '../../domain/strategies/shared/target-build.ts';
+import { buildPlannerContext } from '../../domain/strategies/shared/view.ts';
 import type { AppDeps } from '../context/deps.ts';
-import type { Known } from './choose-revision.ts';
+import type { UpgradeCandidates } from './choose-revision.ts';
 
-interface Seen {
+interface ProbedCluster {
   readonly cluster: ClusterConfig;
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
 }
 
-/** The list of channels is needed unless every member has said what its own channel offers, and nothing else was asked for. */
-export async function readKnown(deps: AppDeps, seen: Seen, to: string | null): Promise<Known> {
-  const members = seen.diagnosis.members.map((one) => ({ ...one, tracking: trackedBy(seen, one.member) }));
-  const offers = await offersFor(deps, seen);
+/**
+ * Collects the candidates for an upgrade. The channel list is skipped if no target was requested and every member
+ * reported on its tracked channel.
+ */
+export async function fetchUpgradeCandidates(
+  deps: AppDeps,
+  probed: ProbedCluster,
+  to: string | null,
+): Promise<UpgradeCandidates> {
+  const members = probed.diagnosis.members.map((one) => ({ ...one, tracking: getTrackedChannel(probed, one.member) }));
+  const offers = await fetchUpdates(deps, probed);
   const isEnough = to === null && members.every(({ member }) => (offers.get(member)?.kind ?? 'unknown') !== 'unknown');
-  const heads = isEnough ? new Map<string, readonly ChannelHead[]>() : await headsFor(deps, seen);
-  return { members, to, offers, heads, kept: keptFor(deps, seen, to) };
+  const heads = isEnough ? new Map<string, readonly ChannelHead[]>() : await fetchChannelHeads(deps, probed);
+  return { members, to, offers, heads, kept: findRetainedRevisions(deps, probed, to) };
 }
 
-async function offersFor({ offers }: AppDeps, { cluster }: Seen): Promise<ReadonlyMap<MemberName, OfferAnswer>> {
+async function fetchUpdates(
+  { offers }: AppDeps,
+  { cluster }: ProbedCluster,
+): Promise<ReadonlyMap<MemberName, UpdateCheckResult>> {
   if (offers === undefined) return new Map();
   const { signal } = new AbortController();
   const answers = cluster.members.map(
@@ -34,30 +44,40 @@ async function offersFor({ offers }: AppDeps, { cluster }: Seen): Promise<Readon
   return new Map(await Promise.all(answers));
 }
 
-function trackedBy({ observation }: Seen, member: MemberName | undefined): string | null {
+function getTrackedChannel({ observation }: ProbedCluster, member: MemberName | undefined): string | null {
   return observation.members.find((one) => one.member === member)?.facts?.snap?.tracking ?? null;
 }
 
-/** One member of each architecture speaks for the others. */
-async function headsFor({ offers }: AppDeps, seen: Seen): Promise<ReadonlyMap<string, readonly ChannelHead[]>> {
-  const { cluster, diagnosis } = seen;
-  const speakers = new Map<string, Member>();
+/** Reads the channel list from one member per architecture. */
+async function fetchChannelHeads(
+  { offers }: AppDeps,
+  probed: ProbedCluster,
+): Promise<ReadonlyMap<string, readonly ChannelHead[]>> {
+  const { cluster, diagnosis } = probed;
+  const representatives = new Map<string, Member>();
   for (const { member, architecture } of diagnosis.members) {
     const found = cluster.members.find(({ name }) => name === member);
-    if (found !== undefined && !speakers.has(architecture ?? '')) speakers.set(architecture ?? '', found);
+    if (found !== undefined && !representatives.has(architecture ?? '')) representatives.set(architecture ?? '', found);
   }
   const { signal } = new AbortController();
-  const heads = [...speakers].map(async ([architecture, member]) => {
-    const said = (await offers?.channels(cluster, member, signal)) ?? [];
-    return [architecture, said] as const;
+  const heads = [...representatives].map(async ([architecture, member]) => {
+    const channels = (await offers?.channels(cluster, member, signal)) ?? [];
+    return [architecture, channels] as const;
   });
   return new Map(await Promise.all(heads));
 }
 
-/** A lower release may be on the members still, and in no channel any more. */
-function keptFor({ releases }: AppDeps, seen: Seen, to: string | null): ReadonlyMap<string, string> {
+/**
+ * Finds revisions of the requested version that are still on the members, because an older release may not be in any
+ * channel.
+ */
+function findRetainedRevisions(
+  { releases }: AppDeps,
+  probed: ProbedCluster,
+  to: string | null,
+): ReadonlyMap<string, string> {
   if (to === null) return new Map();
-  const view = viewOf({ ...seen, releases, instances: 'keep', confirmStop: null, run: null });
-  const answer = requestedTarget(view, to);
+  const context = buildPlannerContext({ ...probed, releases, instances: 'keep', confirmStop: null, run: null });
+  const answer = resolveRequestedTarget(context, to);
   return answer.kind === 'target' ? answer.target.revisions : new Map();
 }

@@ -1,48 +1,54 @@
-/** One message that is edited while something takes minutes: at most every few seconds, in order, and only when it says something new. */
-import type { Rendered } from '../../ports/chat.ts';
-import type { Call } from '../context/command-context.ts';
-import type { Look } from '../status/inspect-cluster.ts';
+/**
+ * A message that is edited during a long operation. Edits are throttled, sent in order and skipped if nothing has
+ * changed.
+ */
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import type { ClusterInspection } from '../status/inspect-cluster.ts';
 
 export interface ProgressCard {
-  /** Not waited for; of several in a short time the last one counts. */
-  readonly show: (rendered: Rendered) => void;
-  /** The answer in its place. */
-  readonly end: (rendered: Rendered) => Promise<void>;
+  /** Updates the card in the background. An update within the throttle interval is dropped. */
+  readonly show: (rendered: RenderedMessage) => void;
+  /** Replaces the card with the final reply. */
+  readonly end: (rendered: RenderedMessage) => Promise<void>;
 }
 
-/** A chat takes about one edit a second in a channel, and others write there too. In ms. */
-const PACE_MS = 4_000;
+/**
+ * Minimum time between edits. Chat platforms allow about one edit per second in a channel, and other messages share
+ * that limit.
+ */
+const MIN_EDIT_INTERVAL_MS = 4_000;
 
 export function createProgressCard(
-  call: Call,
-  look: Pick<Look, 'answer'>,
+  ctx: CommandContext,
+  inspection: Pick<ClusterInspection, 'answer'>,
   onPosted: (id: string) => Promise<void>,
 ): ProgressCard {
-  const { clock, chats } = call.deps;
-  const pace = chats.get(call.address.platform)?.hasFreeEdits === true ? 0 : PACE_MS;
+  const { clock, chats } = ctx.deps;
+  const minIntervalMs = chats.get(ctx.address.platform)?.hasFreeEdits === true ? 0 : MIN_EDIT_INTERVAL_MS;
   let card: string | null = null;
-  let said = '';
-  let saidAt = -Infinity;
+  let lastContent = '';
+  let lastSentAt = -Infinity;
   let sending: Promise<void> = Promise.resolve();
 
-  async function put(rendered: Rendered): Promise<void> {
-    if (card !== null) return call.edit(card, rendered);
-    card = await look.answer(rendered);
+  async function postOrEdit(rendered: RenderedMessage): Promise<void> {
+    if (card !== null) return ctx.edit(card, rendered);
+    card = await inspection.answer(rendered);
     if (card !== null) await onPosted(card);
   }
 
   return {
     show(rendered) {
-      const words = JSON.stringify(rendered.message);
+      const content = JSON.stringify(rendered.message);
       const now = clock.monotonicMs();
-      if (words === said || now - saidAt < pace) return;
-      said = words;
-      saidAt = now;
-      sending = sending.then(() => put(rendered));
+      if (content === lastContent || now - lastSentAt < minIntervalMs) return;
+      lastContent = content;
+      lastSentAt = now;
+      sending = sending.then(() => postOrEdit(rendered));
     },
     async end(rendered) {
       await sending;
-      await put(rendered);
+      await postOrEdit(rendered);
     },
   };
 }

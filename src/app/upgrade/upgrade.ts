@@ -1,193 +1,211 @@
 /**
- * `upgrade`: a look, the same snap laid ready on every member, a second look that reads it, and then a plan that waits for approval like
- * any other. Owns the way up to the plan; nothing that runs is changed on it.
+ * Implements `upgrade`: probes the cluster, stages the same snap on every member, probes again to inspect the staged
+ * snap, and submits a plan for approval. None of these steps changes the running LXD.
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { shortVersion } from '../../messages/cards/values.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import type { Staging } from '../../domain/observation/staging.ts';
-import type { Planned } from '../../domain/plan/plan.ts';
+import type { StagingStatus } from '../../domain/observation/staging.ts';
+import type { PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal, RefusalCode, RefusalReason } from '../../domain/plan/refusal.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery } from '../../domain/planner/index.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { Rendered } from '../../ports/chat.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
 import {
-  mendFirstWords,
-  type NoTarget,
-  noTargetNext,
-  noTargetWords,
-  otherFileWords,
+  formatFixAndRetryHint,
+  type UpgradeTargetError,
+  formatUpgradeTargetHint,
+  formatUpgradeTargetError,
+  formatSnapFileMismatch,
 } from '../../messages/answers/upgrade.ts';
-import { plannedInWords } from '../../messages/planned.ts';
-import { stagingWords } from '../../messages/staging.ts';
+import { formatPlannerResult } from '../../messages/planned.ts';
+import { formatStagingFailure } from '../../messages/staging.ts';
 import { refuse, renderRefusal } from '../context/answer.ts';
-import { refusalOf, refusedRole } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/clusters.ts';
-import { entryBy } from '../context/entries.ts';
-import { lookAt, type Look } from '../status/inspect-cluster.ts';
+import { buildUserEntry } from '../context/entries.ts';
+import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
-import { compilePlan, draft, heldBy } from '../run/draft.ts';
-import { expireOld } from '../run/visible-runs.ts';
-import { keepCard, keepStaged, tidyStaged, whileStaging } from '../staging/cleanup.ts';
-import { startTimeOf } from '../run/start-time.ts';
+import { compilePlan, submitForApproval, activeRunRefusal } from '../run/draft.ts';
+import { expireOverdueRuns } from '../run/visible-runs.ts';
+import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staging/cleanup.ts';
+import { resolveStartTime } from '../run/start-time.ts';
 import { chooseTracking, type Tracking } from './choose-channel.ts';
-import { chooseTarget, type Known, type UpgradeTarget } from './choose-revision.ts';
-import { readKnown } from './find-target.ts';
+import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choose-revision.ts';
+import { fetchUpgradeCandidates } from './find-target.ts';
 import { beginPreparation, endPreparation } from './preparations.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { UpgradePreviewData } from '../../domain/json-output.ts';
-import { orStopped } from '../../ports/abortable.ts';
-import { lineActions } from '../context/line-button.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import { buildCommandActions } from '../context/line-button.ts';
 import { createProgressCard } from './progress-card.ts';
-import { lxd } from '../../domain/common/rich-text.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
 
 export interface UpgradeRequest {
-  /** A version, a revision or a channel; null for the newest of the tracked channel. */
+  /** A version, revision or channel. Null selects the latest release in the tracked channel. */
   readonly to: string | null;
   readonly at: string | null;
   readonly reason: string | null;
 }
 
-/** For whoever mends what one member lacks, and asks again: the others keep what they have so long, in ms. */
-const KEPT_MS = 30 * 60_000;
+/**
+ * How long staged files are kept after staging fails on a member, so that the operator can fix it and retry without
+ * downloading again.
+ */
+const STAGED_RETENTION_MS = 30 * 60_000;
 
-/** Earlier runs that are searched for a comparable downtime. */
-const HISTORY = 50;
+/** Number of earlier runs to search for a comparable downtime. */
+const MAX_HISTORY_RUNS = 50;
 
-export async function upgrade(call: Call, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
-  const { deps } = call;
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, titleOf(cluster), role);
-  await expireOld(call);
-  const holder = await deps.store.findActiveRun(cluster.name);
-  if (holder !== null) return refuse(call, titleOf(cluster), heldBy(cluster, holder));
-  const startsAt = startTimeOf({ cluster, at: request.at, now: deps.clock.nowMs() });
-  if (!startsAt.ok) return call.tell(startsAt.error);
+export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
+  const { deps } = ctx;
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
+  await expireOverdueRuns(ctx);
+  const activeRun = await deps.store.findActiveRun(cluster.name);
+  if (activeRun !== null) return refuse(ctx, formatRefusalTitle(cluster), activeRunRefusal(cluster, activeRun));
+  const startsAt = resolveStartTime({ cluster, at: request.at, now: deps.clock.nowMs() });
+  if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
   const aborted = beginPreparation(deps, cluster.name);
   if (aborted === null) {
     const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
-    return refuse(call, titleOf(cluster), refusalOf(cluster, [reason], lxd('runs')));
+    return refuse(ctx, formatRefusalTitle(cluster), buildClusterRefusal(cluster, [reason], lxdCommand('runs')));
   }
-  const preparing = prepareAndTidy(call, cluster, { ...request, startsAt: startsAt.value, aborted });
-  if (call.address.platform !== 'console') return preparing;
-  // The console takes one line at a time. It gets its prompt back when the person stops waiting, so that `abort` can be typed.
+  const preparing = prepareAndCleanUp(ctx, cluster, { ...request, startsAt: startsAt.value, aborted });
+  if (ctx.address.platform !== 'console') return preparing;
+  // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
+  // `abort`.
   preparing.catch((cause: unknown) => {
-    if (call.detached.aborted) deps.log.error('an upgrade could not be prepared', { cluster: cluster.name }, cause);
+    if (ctx.detached.aborted) deps.log.error('an upgrade could not be prepared', { cluster: cluster.name }, cause);
   });
-  await orStopped(preparing, call.detached);
+  await raceWithAbort(preparing, ctx.detached);
 }
 
-async function prepareAndTidy(call: Call, cluster: ClusterConfig, request: Prepared): Promise<void> {
+async function prepareAndCleanUp(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  request: PreparationRequest,
+): Promise<void> {
   try {
-    await prepare(call, cluster, request);
+    await prepare(ctx, cluster, request);
   } finally {
-    endPreparation(call.deps, cluster.name, request.aborted);
-    await tidyStaged(call.deps);
+    endPreparation(ctx.deps, cluster.name, request.aborted);
+    await cleanUpStagedFiles(ctx.deps);
   }
 }
 
-/** `--dry-run`: everything that is known without the snap. Nothing is downloaded. */
-export async function previewUpgrade(call: Call, cluster: ClusterConfig, to: string | null): Promise<void> {
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, titleOf(cluster), role);
-  const chosen = await chooseUpgrade(call, cluster, to);
+/** Implements `--dry-run`: shows what can be determined without downloading the snap. */
+export async function previewUpgrade(ctx: CommandContext, cluster: ClusterConfig, to: string | null): Promise<void> {
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
+  const chosen = await chooseUpgrade(ctx, cluster, to);
   if (chosen === null) return;
-  const { look, known, target } = chosen;
-  const tracking = target.version === null ? null : chooseTracking(known, target, target.version, call.deps.releases);
-  if (tracking?.ok === false) return refusePlan(call, cluster, noTarget(cluster, tracking.error), look.answer);
+  const { inspection, candidates, target } = chosen;
+  const tracking =
+    target.version === null ? null : chooseTracking(candidates, target, target.version, ctx.deps.releases);
+  if (tracking?.ok === false)
+    return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), inspection.answer);
   const data: UpgradePreviewData = {
     kind: 'upgrade-preview',
     cluster: cluster.name,
     version: target.version,
     channel: tracking?.value.channel ?? null,
     hold: tracking?.value.hold ?? null,
-    members: look.observation.members.map(({ member, facts }) => {
+    members: inspection.observation.members.map(({ member, facts }) => {
       const revision = target.revisions.get(member) ?? '';
       return { name: member, revision, download: !facts?.binaries.some((binary) => binary.revision === revision) };
     }),
   };
-  const line = `upgrade ${cluster.name}${to === null ? '' : ` --to ${target.askedChannel ?? target.to}`}`;
-  await look.answer({ message: previewMessage(data, nameOf(target), line), data });
+  const line = `upgrade ${cluster.name}${to === null ? '' : ` --to ${target.requestedChannel ?? target.to}`}`;
+  await inspection.answer({ message: previewMessage(data, formatTarget(target), line), data });
 }
 
-/** As it was asked for then; a moment that is over is no moment. */
-export function upgradeAgain(call: Call, { cluster, plan, reason }: Run): Promise<void> {
-  return upgrade(call, requireCluster(call.deps, cluster), { to: plan.to ?? null, at: null, reason });
+/** Repeats a run's original upgrade request, without its start time, which may have passed. */
+export function upgradeAgain(ctx: CommandContext, { cluster, plan, reason }: Run): Promise<void> {
+  return upgrade(ctx, requireCluster(ctx.deps, cluster), { to: plan.to ?? null, at: null, reason });
 }
 
-interface Prepared extends UpgradeRequest {
+interface PreparationRequest extends UpgradeRequest {
   readonly startsAt: number | null;
   readonly aborted: AbortSignal;
 }
 
-interface Chosen {
-  readonly look: Look;
-  readonly known: Known;
+interface UpgradeChoice {
+  readonly inspection: ClusterInspection;
+  readonly candidates: UpgradeCandidates;
   readonly target: UpgradeTarget;
 }
 
-async function prepare(call: Call, cluster: ClusterConfig, request: Prepared): Promise<void> {
-  const chosen = await chooseUpgrade(call, cluster, request.to);
+async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: PreparationRequest): Promise<void> {
+  const chosen = await chooseUpgrade(ctx, cluster, request.to);
   if (chosen === null) return;
-  await whileStaging(call.deps, cluster.name, () => stageAndPlan(call, chosen, request));
-  await keepCard(call.deps.store, cluster.name, null);
+  await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, chosen, request));
+  await saveStagingCard(ctx.deps.store, cluster.name, null);
 }
 
-/** Null after it has answered with a refusal. */
-async function chooseUpgrade(call: Call, cluster: ClusterConfig, to: string | null): Promise<Chosen | null> {
+/** Probes the cluster and chooses the target. Returns null after replying with a refusal. */
+async function chooseUpgrade(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  to: string | null,
+): Promise<UpgradeChoice | null> {
   const refusalFrom = (probed: ProbeResult): Refusal | null =>
-    refusalBefore(planFor(call, { ...probed, cluster }, { to, run: null }));
-  const look = await lookAt(
-    call,
+    findPreStagingRefusal(planForTarget(ctx, { ...probed, cluster }, { to, run: null }));
+  const inspection = await inspectCluster(
+    ctx,
     cluster,
-    planningPolicy((probed) => codesOf(refusalFrom(probed))),
+    planningPolicy((probed) => listRefusalCodes(refusalFrom(probed))),
   );
-  const refusal = refusalFrom(look);
+  const refusal = refusalFrom(inspection);
   if (refusal !== null) {
-    await refusePlan(call, cluster, refusal, look.answer);
+    await refusePlan(ctx, cluster, refusal, inspection.answer);
     return null;
   }
-  const known = await readKnown(call.deps, look, to);
-  const target = chooseTarget(known);
-  if (target.ok) return { look, known, target: target.value };
-  await refusePlan(call, cluster, noTarget(cluster, target.error), look.answer);
+  const candidates = await fetchUpgradeCandidates(ctx.deps, inspection, to);
+  const target = chooseTarget(candidates);
+  if (target.ok) return { inspection, candidates, target: target.value };
+  await refusePlan(ctx, cluster, noTargetRefusal(cluster, target.error), inspection.answer);
   return null;
 }
 
-function noTarget(cluster: ClusterConfig, says: NoTarget): Refusal {
-  const code = says.of === 'there-already' ? 'in-step' : 'unknown-version';
-  return refusalOf(cluster, [{ code, text: noTargetWords(says) }], noTargetNext(cluster.name, says));
+function noTargetRefusal(cluster: ClusterConfig, reason: UpgradeTargetError): Refusal {
+  const code = reason.of === 'there-already' ? 'in-step' : 'unknown-version';
+  return buildClusterRefusal(
+    cluster,
+    [{ code, text: formatUpgradeTargetError(reason) }],
+    formatUpgradeTargetHint(cluster.name, reason),
+  );
 }
 
-function nameOf({ version, to }: UpgradeTarget): string {
+function formatTarget({ version, to }: UpgradeTarget): string {
   return version === null ? `revision ${to}` : `LXD ${shortVersion(version)}`;
 }
 
-/** Null when nothing is in the way but that nothing lies ready yet. */
-function refusalBefore(planned: Planned): Refusal | null {
+/** Returns the planner's refusal without its `not-staged` reasons, or null if nothing else blocks the upgrade. */
+function findPreStagingRefusal(planned: PlanResult): Refusal | null {
   if (planned.kind === 'plan') return null;
   const reasons = planned.refusal.reasons.filter(({ code }) => code !== 'not-staged');
   return reasons.length === 0 ? null : { ...planned.refusal, reasons };
 }
 
-function codesOf(refusal: Refusal | null): readonly RefusalCode[] {
+function listRefusalCodes(refusal: Refusal | null): readonly RefusalCode[] {
   return refusal?.reasons.map(({ code }) => code) ?? [];
 }
 
-type Seen = Pick<Look, 'cluster' | 'observation' | 'diagnosis'>;
+type ProbedCluster = Pick<ClusterInspection, 'cluster' | 'observation' | 'diagnosis'>;
 
-function planFor(
-  { deps }: Call,
-  { cluster, observation, diagnosis }: Seen,
-  asked: { readonly to: string | null; readonly run: RunId | null } & Partial<Tracking>,
-): Planned {
-  return plannedInWords(
+function planForTarget(
+  { deps }: CommandContext,
+  { cluster, observation, diagnosis }: ProbedCluster,
+  options: { readonly to: string | null; readonly run: RunId | null } & Partial<Tracking>,
+): PlanResult {
+  return formatPlannerResult(
     planRecovery(
       {
         observation,
@@ -195,118 +213,143 @@ function planFor(
         cluster,
         releases: deps.releases,
         strategy: 'upgrade',
-        ...asked,
+        ...options,
         instances: 'keep',
         confirmStop: 'at-approval',
       },
-      VERBS,
+      STEP_TYPES,
     ),
   );
 }
 
-async function stageAndPlan(call: Call, { look, known, target }: Chosen, request: Prepared): Promise<void> {
-  const { deps, address } = call;
-  const { cluster } = look;
+async function stageAndPlan(
+  ctx: CommandContext,
+  { inspection, candidates, target }: UpgradeChoice,
+  request: PreparationRequest,
+): Promise<void> {
+  const { deps, address } = ctx;
+  const { cluster } = inspection;
   const { startsAt, reason, aborted } = request;
-  const card = createProgressCard(call, look, (id) => keepCard(deps.store, cluster.name, { address, id }));
+  const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, cluster.name, { address, id }));
   const endAborted = (): Promise<void> =>
     card.end({ message: abortedMessage(cluster.name, String(aborted.reason)), data: null });
-  const what = nameOf(target);
-  const viewOf = (progress: ReadonlyMap<MemberName, Staging>) => ({ cluster: cluster.name, what, progress });
-  const actions = lineActions(deps.tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster.name}` }]);
-  const onProgress = (progress: ReadonlyMap<MemberName, Staging>): void => {
-    card.show({ message: stagingMessage(viewOf(progress), actions), data: null, interim: true });
+  const targetLabel = formatTarget(target);
+  const buildView = (progress: ReadonlyMap<MemberName, StagingStatus>) => ({
+    cluster: cluster.name,
+    target: targetLabel,
+    progress,
+  });
+  const actions = buildCommandActions(deps.tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster.name}` }]);
+  const onProgress = (progress: ReadonlyMap<MemberName, StagingStatus>): void => {
+    card.show({ message: stagingMessage(buildView(progress), actions), data: null, interim: true });
   };
   const staging = { cluster, revisions: target.revisions, onProgress, aborted };
-  const staged = (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, Staging>();
+  const staged =
+    (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, StagingStatus>();
   if (aborted.aborted) return endAborted();
-  const failed = whyNotStaged(look, staged);
+  const failed = findStagingRefusal(inspection, staged);
   if (failed !== null) {
-    await keepStaged(deps.store, cluster.name, deps.clock.nowMs() + KEPT_MS);
-    return refusePlan(call, cluster, failed, card.end);
+    await retainStagedFiles(deps.store, cluster.name, deps.clock.nowMs() + STAGED_RETENTION_MS);
+    return refusePlan(ctx, cluster, failed, card.end);
   }
   const [version = ''] = [...staged.values()].flatMap((one) => (one.kind === 'ready' ? [one.version] : []));
-  const tracking = chooseTracking(known, target, version, deps.releases);
-  if (!tracking.ok) return refusePlan(call, cluster, noTarget(cluster, tracking.error), card.end);
+  const tracking = chooseTracking(candidates, target, version, deps.releases);
+  if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end);
   const run = requireRunId(deps.ids.runId());
-  const planned = await planStaged(call, cluster, { to: target.to, ...tracking.value, run });
-  if (planned.kind === 'refusal') return refusePlan(call, cluster, withWay(cluster, planned.refusal), card.end);
+  const planned = await planStaged(ctx, cluster, { to: target.to, ...tracking.value, run });
+  if (planned.kind === 'refusal') return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end);
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
-  const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: HISTORY });
+  const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
   if (aborted.aborted) return endAborted();
   endPreparation(deps, cluster.name, aborted);
-  await card.end({ message: stagedMessage(viewOf(staged)), data: null });
-  await draft(call, cluster, {
+  await card.end({ message: stagedMessage(buildView(staged)), data: null });
+  await submitForApproval(ctx, cluster, {
     run,
     planned: { ...planned, plan },
     compiled: compilePlan(plan),
     reason,
     incident: null,
     upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
-    refusedAs: titleOf(cluster),
+    refusalTitle: formatRefusalTitle(cluster),
   });
 }
 
-async function planStaged(call: Call, cluster: ClusterConfig, asked: Parameters<typeof planFor>[2]): Promise<Planned> {
-  const planFrom = (probed: ProbeResult): Planned => planFor(call, { ...probed, cluster }, asked);
+async function planStaged(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  options: Parameters<typeof planForTarget>[2],
+): Promise<PlanResult> {
+  const planFrom = (probed: ProbeResult): PlanResult => planForTarget(ctx, { ...probed, cluster }, options);
   const policy = planningPolicy((probed) => {
     const answer = planFrom(probed);
-    return answer.kind === 'refusal' ? codesOf(answer.refusal) : [];
+    return answer.kind === 'refusal' ? listRefusalCodes(answer.refusal) : [];
   });
-  return planFrom(await probeCluster(call, cluster, policy));
+  return planFrom(await probeCluster(ctx, cluster, policy));
 }
 
-/** What the new LXD needs on the members: the reason names the command for it. */
-const TO_MEND: ReadonlySet<RefusalCode> = new Set([
+/**
+ * Unmet prerequisites of the new LXD version on the members. Each of these reasons includes the command that fixes it.
+ */
+const FIXABLE_CODES: ReadonlySet<RefusalCode> = new Set([
   'base-missing',
   'snapd-too-old',
   'local-buckets',
   'zfs-unsupported',
 ]);
 
-function withWay(cluster: ClusterConfig, refusal: Refusal): Refusal {
-  const canBeMended = refusal.reasons.every(({ code }) => TO_MEND.has(code));
-  return canBeMended ? { ...refusal, next: mendFirstWords(cluster.name) } : refusal;
+function withFixHint(cluster: ClusterConfig, refusal: Refusal): Refusal {
+  const isFixable = refusal.reasons.every(({ code }) => FIXABLE_CODES.has(code));
+  return isFixable ? { ...refusal, next: formatFixAndRetryHint(cluster.name) } : refusal;
 }
 
-/** Members of one architecture have to have the very same file. */
-function whyNotStaged({ cluster, diagnosis }: Look, staged: ReadonlyMap<MemberName, Staging>): Refusal | null {
-  const words = [...staged].flatMap(([member, staging]) =>
-    staging.kind === 'refused' || staging.kind === 'no-answer' ? [stagingWords(member, staging)] : [],
+/**
+ * Returns a refusal if staging failed on a member, or if members of the same architecture have different snap files.
+ */
+function findStagingRefusal(
+  { cluster, diagnosis }: ClusterInspection,
+  staged: ReadonlyMap<MemberName, StagingStatus>,
+): Refusal | null {
+  const failures = [...staged].flatMap(([member, staging]) =>
+    staging.kind === 'refused' || staging.kind === 'no-answer' ? [formatStagingFailure(member, staging)] : [],
   );
-  const [first] = words;
+  const [first] = failures;
   if (first !== undefined) {
-    const reasons = words.map(({ code, text }) => ({ code, text }));
-    return refusalOf(cluster, reasons, first.next);
+    const reasons = failures.map(({ code, text }) => ({ code, text }));
+    return buildClusterRefusal(cluster, reasons, first.next);
   }
   const hashes = new Map<string, string>();
   for (const { member, architecture } of diagnosis.members) {
     const staging = staged.get(member);
     if (staging?.kind !== 'ready') continue;
     const key = architecture ?? '';
-    if ((hashes.get(key) ?? staging.sha256) !== staging.sha256) return refusalOf(cluster, [otherFile(member)]);
+    if ((hashes.get(key) ?? staging.sha256) !== staging.sha256)
+      return buildClusterRefusal(cluster, [fileMismatchReason(member)]);
     hashes.set(key, staging.sha256);
   }
   return null;
 }
 
-function otherFile(member: MemberName): RefusalReason {
-  return { code: 'not-staged', text: otherFileWords(member) };
+function fileMismatchReason(member: MemberName): RefusalReason {
+  return { code: 'not-staged', text: formatSnapFileMismatch(member) };
 }
 
 async function refusePlan(
-  call: Call,
+  ctx: CommandContext,
   cluster: ClusterConfig,
   refusal: Refusal,
-  answer: (rendered: Rendered) => Promise<unknown>,
+  answer: (rendered: RenderedMessage) => Promise<unknown>,
 ): Promise<void> {
-  const says = { code: 'plan-refused', reasons: refusal.reasons.map(({ code }) => code), strategy: 'upgrade' } as const;
-  const entry = entryBy(call, 'plan-refused', { cluster: cluster.name, run: null }, says);
-  await call.deps.store.appendTimeline([entry], call.deps.clock.nowMs());
-  await answer(renderRefusal(titleOf(cluster), refusal));
+  const reason = {
+    code: 'plan-refused',
+    reasons: refusal.reasons.map(({ code }) => code),
+    strategy: 'upgrade',
+  } as const;
+  const entry = buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, reason);
+  await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
+  await answer(renderRefusal(formatRefusalTitle(cluster), refusal));
 }
 
-function titleOf({ name }: ClusterConfig): string {
-  return notDone('upgrade', name);
+function formatRefusalTitle({ name }: ClusterConfig): string {
+  return formatRefusedActionTitle('upgrade', name);
 }

@@ -1,106 +1,125 @@
-/** `watch on|off|list|mute`: what people say about the watch, kept for good, and what is watched now. */
+/**
+ * Implements `watch on|off|list|mute`, which persists users' monitoring settings and shows the current ones. A mute
+ * ends after a duration (`2h`), at a time of day in UTC (`18:00`) or at a timestamp (`2026-11-23 18:00Z`).
+ */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { err } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { describePerson } from '../../domain/policy/person.ts';
-import { noClusterAloneWords } from '../../messages/answers/lines.ts';
-import { notDone } from '../../messages/answers/not-done.ts';
-import { mutedWords, untilFault, watchedWords, watchNeedsClusterWords } from '../../messages/watch.ts';
-import { answerProblem, refuse } from '../context/answer.ts';
-import { refusedRole, visibleClusters } from '../context/authorise.ts';
-import type { Call } from '../context/command-context.ts';
-import { clusterOfChannel } from '../incident/incident-choice.ts';
-import { findMemberMemory } from '../status/member-states.ts';
-import { findWatchSetting, isMuted, periodOf, scopeOf, saveWatchSetting, type WatchSetting } from './settings.ts';
-import { parseUntil } from './until.ts';
+import { formatPerson } from '../../domain/policy/person.ts';
+import { formatUnknownClusterBrief } from '../../messages/answers/lines.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import {
+  formatMuted,
+  buildMuteEndProblem,
+  formatMonitoringState,
+  formatWatchNeedsCluster,
+} from '../../messages/watch.ts';
+import { replyWithProblem, refuse } from '../context/answer.ts';
+import { findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { findChannelCluster } from '../incident/incident-choice.ts';
+import { loadMemberStates } from '../status/member-states.ts';
+import {
+  findWatchSetting,
+  isMuted,
+  getWatchPeriod,
+  getWatchScope,
+  saveWatchSetting,
+  type WatchSetting,
+} from './settings.ts';
+import { parseMuteUntil } from './until.ts';
 import { findWatchState } from './watch-once.ts';
-import { bare } from '../../domain/common/rich-text.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-export interface WatchLine {
+export interface WatchArgs {
   readonly act: 'on' | 'off' | 'list' | 'mute';
   readonly cluster: ClusterConfig | null;
   readonly until: string | null;
 }
 
-export async function handleWatch(call: Call, line: WatchLine): Promise<void> {
-  const visible = visibleClusters(call.person, call.deps.clusters);
-  // A word that is no cluster of theirs must not turn another one on or off.
-  if (line.act !== 'mute' && line.until !== null) {
-    return answerProblem(call, {
+export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters);
+  // Reject an unrecognized cluster name, which would otherwise turn monitoring on or off for the default cluster.
+  if (args.act !== 'mute' && args.until !== null) {
+    return replyWithProblem(ctx, {
       code: 'unknown-cluster',
-      text: noClusterAloneWords(line.until),
-      next: bare('watch list'),
+      text: formatUnknownClusterBrief(args.until),
+      next: unprefixedCommand('watch list'),
     });
   }
-  if (line.act === 'list') return list(call, line.cluster === null ? visible : [line.cluster]);
-  const cluster = line.cluster ?? clusterOfChannel(call, visible) ?? (visible.length === 1 ? visible[0] : undefined);
+  if (args.act === 'list') return showSettings(ctx, args.cluster === null ? visible : [args.cluster]);
+  const cluster = args.cluster ?? findChannelCluster(ctx, visible) ?? (visible.length === 1 ? visible[0] : undefined);
   if (cluster === undefined) {
-    return answerProblem(call, {
+    return replyWithProblem(ctx, {
       code: 'missing-argument',
-      text: watchNeedsClusterWords(line.act),
-      next: bare(`watch ${line.act} ${visible[0]?.name ?? '<cluster>'}`),
+      text: formatWatchNeedsCluster(args.act),
+      next: unprefixedCommand(`watch ${args.act} ${visible[0]?.name ?? '<cluster>'}`),
     });
   }
-  const role = refusedRole(call.person, 'operate', cluster);
-  if (role !== null) return refuse(call, notDone('change-watch', cluster.name), role);
-  switch (line.act) {
+  const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change-watch', cluster.name), refusal);
+  switch (args.act) {
     case 'on':
-      return set(call, cluster, { on: true }, watchedWords(cluster.name, true));
+      return updateSetting(ctx, cluster, { on: true }, formatMonitoringState(cluster.name, true));
     case 'off':
-      return set(call, cluster, { on: false }, watchedWords(cluster.name, false));
+      return updateSetting(ctx, cluster, { on: false }, formatMonitoringState(cluster.name, false));
     case 'mute':
-      return mute(call, cluster, line.until);
+      return mute(ctx, cluster, args.until);
     default:
-      return assertNever(line.act);
+      return assertNever(args.act);
   }
 }
 
-async function mute(call: Call, cluster: ClusterConfig, text: string | null): Promise<void> {
-  const now = call.deps.clock.nowMs();
-  const until = text === null ? err({ of: 'missing' } as const) : parseUntil(text, now);
+async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | null): Promise<void> {
+  const now = ctx.deps.clock.nowMs();
+  const until = text === null ? err({ of: 'missing' } as const) : parseMuteUntil(text, now);
   if (!until.ok) {
     const code = until.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
-    return answerProblem(call, { code, ...untilFault(cluster.name, until.error) });
+    return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, until.error) });
   }
-  const words = mutedWords(cluster.name, until.value - now, shortTime(until.value));
-  await set(call, cluster, { mutedUntil: until.value }, words);
+  const summary = formatMuted(cluster.name, until.value - now, shortTime(until.value));
+  await updateSetting(ctx, cluster, { mutedUntil: until.value }, summary);
 }
 
-async function set(
-  call: Call,
+async function updateSetting(
+  ctx: CommandContext,
   cluster: ClusterConfig,
   change: Partial<Pick<WatchSetting, 'on' | 'mutedUntil'>>,
-  words: string,
+  summary: string,
 ): Promise<void> {
-  const before = await findWatchSetting(call.deps.store, cluster.name);
-  // Turning it on or off ends a silence.
-  const setting = { on: before.on, mutedUntil: null, ...change, by: describePerson(call.person) };
-  await saveWatchSetting(call.deps.store, cluster.name, setting);
-  await post(call, words, [cluster]);
+  const before = await findWatchSetting(ctx.deps.store, cluster.name);
+  // Turning monitoring on or off also ends a mute.
+  const setting = { on: before.on, mutedUntil: null, ...change, by: formatPerson(ctx.person) };
+  await saveWatchSetting(ctx.deps.store, cluster.name, setting);
+  await postSettings(ctx, summary, [cluster]);
 }
 
-async function list(call: Call, clusters: readonly ClusterConfig[]): Promise<void> {
-  await post(call, null, clusters);
+async function showSettings(ctx: CommandContext, clusters: readonly ClusterConfig[]): Promise<void> {
+  await postSettings(ctx, null, clusters);
 }
 
-async function post(call: Call, words: string | null, clusters: readonly ClusterConfig[]): Promise<void> {
-  const shown = await Promise.all(clusters.map((cluster) => describe(call, cluster)));
-  await call.post({ message: watchMessage(words, shown), data: watchData(shown) });
+async function postSettings(
+  ctx: CommandContext,
+  summary: string | null,
+  clusters: readonly ClusterConfig[],
+): Promise<void> {
+  const shown = await Promise.all(clusters.map((cluster) => loadWatchStatus(ctx, cluster)));
+  await ctx.post({ message: watchMessage(summary, shown), data: watchData(shown) });
 }
 
-async function describe({ deps }: Call, cluster: ClusterConfig): Promise<WatchedCluster> {
+async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): Promise<WatchedCluster> {
   const { store, clock } = deps;
   const setting = await findWatchSetting(store, cluster.name);
   const state = await findWatchState(store, cluster.name);
   const incident = await store.findOpenIncident(cluster.name);
   return {
     cluster: cluster.name,
-    periodMs: periodOf(cluster, setting, scopeOf(deps.chats)),
+    periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
-    lastLookAt: (await findMemberMemory(store, cluster.name))?.at ?? null,
+    lastLookAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
     inTrouble: state.told.length > 0,
     flaps: state.flaps,
     incident: incident?.id ?? null,

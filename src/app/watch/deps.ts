@@ -1,4 +1,4 @@
-/** What the watch is given of what the use cases have. Types alone. */
+/** The subset of the application's dependencies that monitoring uses. */
 import type { AppDeps } from '../context/deps.ts';
 
 export type WatchDeps = Pick<

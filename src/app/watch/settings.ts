@@ -1,26 +1,26 @@
 /**
- * Whether a cluster is watched, how often, and until when nothing is said of it: the configuration, and over it what people said.
- * Owns that order and the durable record of what they said.
+ * Determines whether a cluster is monitored, how often, and until when it is muted. Settings made with `watch` are
+ * persisted and override the configuration.
  */
 import { z } from 'zod';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 import type { Store } from '../../ports/store.ts';
-import { isConsoleAlone } from '../context/console-alone.ts';
+import { isStandaloneConsole } from '../context/console-alone.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
 export interface WatchSetting {
-  /** What a person said; null while the configuration decides. */
+  /** The user's override, or null to follow the configuration. */
   readonly on: boolean | null;
-  /** ms UTC. */
+  /** End of the mute, in ms since the epoch. */
   readonly mutedUntil: number | null;
-  /** Who said the last of it, as described. */
+  /** Description of the user who last changed the setting. */
   readonly by: string | null;
 }
 
-/** Period of a cluster that is turned on and has none configured, in ms. */
-const USUAL_PERIOD_MS = 60_000;
+/** Probe period of a cluster that a user turned on and that has no configured period. */
+const DEFAULT_PERIOD_MS = 60_000;
 
 const SETTING = z.object({
   on: z.boolean().nullable().catch(null),
@@ -28,23 +28,26 @@ const SETTING = z.object({
   by: z.string().nullable().catch(null),
 });
 
-const NOTHING_SAID: WatchSetting = { on: null, mutedUntil: null, by: null };
+const NO_OVERRIDE: WatchSetting = { on: null, mutedUntil: null, by: null };
 
-/** `asked`: only clusters that a person turned on, whatever is configured. */
+/** With `asked`, only clusters that a user turned on are monitored, regardless of the configuration. */
 type WatchScope = 'configured' | 'asked';
 
-/** A console alone is somebody's session and not the service: it watches only what was turned on. */
-export function scopeOf(chats: ReadonlyMap<Platform, unknown>): WatchScope {
-  return isConsoleAlone(chats) ? 'asked' : 'configured';
+/**
+ * A standalone console is a user's session rather than the service, so it monitors only clusters that were explicitly
+ * turned on.
+ */
+export function getWatchScope(chats: ReadonlyMap<Platform, unknown>): WatchScope {
+  return isStandaloneConsole(chats) ? 'asked' : 'configured';
 }
 
-/** Period in ms, null for a cluster that is not watched. */
-export function periodOf(
+/** Returns the probe period in ms, or null if the cluster is not monitored. */
+export function getWatchPeriod(
   { watchEveryMs }: Pick<ClusterConfig, 'watchEveryMs'>,
   { on }: WatchSetting,
   scope: WatchScope,
 ): number | null {
-  if (on ?? (scope === 'configured' && watchEveryMs !== null)) return watchEveryMs ?? USUAL_PERIOD_MS;
+  if (on ?? (scope === 'configured' && watchEveryMs !== null)) return watchEveryMs ?? DEFAULT_PERIOD_MS;
   return null;
 }
 
@@ -53,7 +56,7 @@ export function isMuted({ mutedUntil }: WatchSetting, now: number): boolean {
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
-  return SETTING.safeParse(parseJson(await store.getMeta(keyOf(cluster)))).data ?? NOTHING_SAID;
+  return SETTING.safeParse(parseJson(await store.getMeta(metaKey(cluster)))).data ?? NO_OVERRIDE;
 }
 
 export async function saveWatchSetting(
@@ -61,9 +64,9 @@ export async function saveWatchSetting(
   cluster: ClusterName,
   setting: WatchSetting,
 ): Promise<void> {
-  await store.setMeta(keyOf(cluster), JSON.stringify(setting));
+  await store.setMeta(metaKey(cluster), JSON.stringify(setting));
 }
 
-function keyOf(cluster: ClusterName): string {
+function metaKey(cluster: ClusterName): string {
   return `watch-setting:${cluster}`;
 }

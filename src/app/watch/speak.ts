@@ -1,6 +1,6 @@
 /**
- * What the watch says, made durable: an incident with its explanation in the thread, a warning in the channel, the end of an
- * incident. Everything goes through the store and its outbox. Saying the same twice adds nothing.
+ * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
+ * Everything goes through the store and the outbox, and repeating a notification has no effect.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { canonicalJson } from '../../domain/common/canonical.ts';
@@ -13,106 +13,128 @@ import {
   type Incident,
   type IncidentSeverity,
 } from '../../domain/incident/incident.ts';
-import type { WatchSays } from '../../domain/message-params/entry.ts';
+import type { WatchEvent } from '../../domain/message-params/entry.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { Word } from '../../domain/watch/decide.ts';
+import type { WatchNotification } from '../../domain/watch/decide.ts';
 import type { Address } from '../../ports/chat.ts';
-import { overWords, troubleTitle, troubleWords, forewarningWords } from '../../messages/watch.ts';
-import { evidenceWords } from '../../messages/evidence.ts';
-import { isConsoleAlone } from '../context/console-alone.ts';
-import { momentOf } from '../status/findings-memory.ts';
+import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
+import { formatEvidence } from '../../messages/evidence.ts';
+import { isStandaloneConsole } from '../context/console-alone.ts';
+import { dateFinding } from '../status/findings-memory.ts';
 import { announceEntry } from '../context/milestones.ts';
 import type { WatchDeps } from './deps.ts';
-import { commandWords } from '../../domain/finding/remediation.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import { CHATS } from '../../domain/policy/person.ts';
 
 const ACTOR = 'lockstep';
-const LONGEST_TITLE = 200;
-const LONGEST_EVIDENCE = 2_000;
-const MOST_EVIDENCE = 6;
-/** Entries of the recent past among which a repetition is looked for. */
-const RECENT = 200;
+const MAX_TITLE_LENGTH = 200;
+const MAX_EVIDENCE_LENGTH = 2_000;
+const MAX_EVIDENCE_LINES = 6;
+/** Number of recent entries to search for a duplicate. */
+const DEDUPE_WINDOW = 200;
 
-type Said<K extends Word['kind']> = Extract<Word, { readonly kind: K }>;
+type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
-export async function speak(deps: WatchDeps, cluster: ClusterConfig, word: Word): Promise<void> {
-  switch (word.kind) {
+export async function publishNotification(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: WatchNotification,
+): Promise<void> {
+  switch (notification.kind) {
     case 'trouble':
-      await tellTrouble(deps, cluster, word);
+      await publishAlert(deps, cluster, notification);
       break;
     case 'warning':
-      await tellWarnings(deps, cluster, word);
+      await publishWarnings(deps, cluster, notification);
       break;
     case 'over':
-      await tellEnd(deps, cluster, word);
+      await publishAllClear(deps, cluster, notification);
       break;
     default:
-      return assertNever(word);
+      return assertNever(notification);
   }
   deps.outbox.kick();
 }
 
-/** Where the watch speaks: the cluster's channels; the console when it is the only chat. */
-function placesOf({ chats }: Pick<WatchDeps, 'chats'>, { channels }: ClusterConfig): readonly Address[] {
-  const places = CHATS.flatMap((platform): Address[] => {
+/** Returns the cluster's channels or, in a standalone console, the console itself. */
+function listNotificationAddresses(
+  { chats }: Pick<WatchDeps, 'chats'>,
+  { channels }: ClusterConfig,
+): readonly Address[] {
+  const addresses = CHATS.flatMap((platform): Address[] => {
     const channel = channels[platform];
     return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   });
-  if (places.length > 0 || !isConsoleAlone(chats)) return places;
+  if (addresses.length > 0 || !isStandaloneConsole(chats)) return addresses;
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
 }
 
-async function tellTrouble(deps: WatchDeps, cluster: ClusterConfig, word: Said<'trouble'>): Promise<void> {
-  const incident = await openIncident(deps, cluster, word);
+async function publishAlert(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<void> {
+  const incident = await openIncident(deps, cluster, notification);
   if (incident === null) return;
-  const seen = { at: word.badSince, since: word.lastGood };
-  const entries = word.troubles.map((trouble): NewTimelineEntry => {
-    const { finding } = trouble;
+  const interval = { at: notification.badSince, since: notification.lastGood };
+  const entries = notification.troubles.map((alert): NewTimelineEntry => {
+    const { finding } = alert;
     return {
-      ...entryOf(cluster, incident, saysAbout('trouble', finding), troubleWords(trouble, word.stuck)),
-      ...momentOf(finding, seen),
-      finding: trouble.kind,
-      members: trouble.members,
-      evidence: evidenceOf(finding),
+      ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck)),
+      ...dateFinding(finding, interval),
+      finding: alert.kind,
+      members: alert.members,
+      evidence: formatEvidenceLines(finding),
     };
   });
-  for (const entry of await appendOnce(deps, entries, word.badSince)) {
+  for (const entry of await appendOnce(deps, entries, notification.badSince)) {
     await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   }
 }
 
-/** Opened, joined, or opened again; null when the cluster has no channel to open it in. */
-async function openIncident(deps: WatchDeps, cluster: ClusterConfig, word: Said<'trouble'>): Promise<Incident | null> {
-  const [place, ...others] = placesOf(deps, cluster);
-  if (place === undefined) {
+/** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
+async function openIncident(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<Incident | null> {
+  const [primary, ...others] = listNotificationAddresses(deps, cluster);
+  if (primary === undefined) {
     deps.log.warn('the watch saw trouble and has no channel to say it in', { cluster: cluster.name });
     return null;
   }
-  const { platform, channel, thread } = place;
+  const { platform, channel, thread } = primary;
   const cardIn = (address: Address) => ({ id: deps.ids.messageId(), address });
   const opened = await deps.store.openIncident({
     incident: {
       id: requireIncidentId(deps.ids.incidentId()),
       cluster: cluster.name,
-      title: cut(troubleTitle(word), LONGEST_TITLE),
-      severity: severityOf(word),
+      title: truncate(formatAlertTitle(notification), MAX_TITLE_LENGTH),
+      severity: getIncidentSeverity(notification),
       origin: 'watch',
       place: { platform, channel, thread },
       opened: { at: deps.clock.nowMs(), by: ACTOR },
     },
     graceMs: REOPEN_GRACE_MS,
-    because: { findings: word.troubles.map(({ kind }) => kind), since: word.badSince },
-    card: cardIn(place),
+    because: { findings: notification.troubles.map(({ kind }) => kind), since: notification.badSince },
+    card: cardIn(primary),
     mirrors: others.map(cardIn),
   });
-  return opened.kind === 'joined' ? worsened(deps, opened.incident, word) : opened.incident;
+  return opened.kind === 'joined' ? escalateIncident(deps, opened.incident, notification) : opened.incident;
 }
 
-/** One that was open already may be more than it was: its entry calls people again. */
-async function worsened(deps: WatchDeps, incident: Incident, word: Said<'trouble'>): Promise<Incident> {
-  const severity = severityOf(word);
+/**
+ * Raises the severity of an open incident if the alert is more severe. The resulting entry mentions the `notify` list
+ * again.
+ */
+async function escalateIncident(
+  deps: WatchDeps,
+  incident: Incident,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<Incident> {
+  const severity = getIncidentSeverity(notification);
   if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
-  const change = { kind: 'worsen', severity, why: troubleTitle(word) } as const;
+  const change = { kind: 'worsen', severity, why: formatAlertTitle(notification) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, moment });
   if (changed.kind !== 'changed') return incident;
@@ -121,18 +143,22 @@ async function worsened(deps: WatchDeps, incident: Incident, word: Said<'trouble
   return changed.incident;
 }
 
-function severityOf({ troubles, anyServes }: Said<'trouble'>): IncidentSeverity {
+function getIncidentSeverity({ troubles, anyServes }: NotificationOfKind<'trouble'>): IncidentSeverity {
   if (!anyServes) return 'critical';
   return troubles.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
 }
 
-async function tellWarnings(deps: WatchDeps, cluster: ClusterConfig, { warnings }: Said<'warning'>): Promise<void> {
+async function publishWarnings(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  { warnings }: NotificationOfKind<'warning'>,
+): Promise<void> {
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
     return {
-      ...entryOf(cluster, open, saysAbout(code, warning.finding), forewarningWords(cluster.name, warning)),
+      ...buildEntry(cluster, open, buildPayload(code, warning.finding), formatEarlyWarning(cluster.name, warning)),
       happenedAt: now,
       finding: warning.kind,
       members: warning.members,
@@ -144,38 +170,50 @@ async function tellWarnings(deps: WatchDeps, cluster: ClusterConfig, { warnings 
   }
 }
 
-/** A message of its own in each channel of the cluster. */
+/** Posts the entry as a top-level message in each of the cluster's channels. */
 async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
   const subject = { kind: 'timeline-entry', sequence } as const;
-  for (const address of placesOf(deps, cluster)) {
+  for (const address of listNotificationAddresses(deps, cluster)) {
     await deps.store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
   }
 }
 
-/** What the watch opened, or a run mitigated, is resolved; a person's own incident is theirs to close. */
-async function tellEnd(deps: WatchDeps, cluster: ClusterConfig, word: Said<'over'>): Promise<void> {
+/**
+ * Resolves an incident that monitoring opened or that is mitigated. Any other incident only gets a note, and is left
+ * for a user to resolve.
+ */
+async function publishAllClear(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'over'>,
+): Promise<void> {
   const incident = await deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const summary = overWords(incident, word);
+  const summary = formatAlertResolved(incident, notification);
   if (incident.origin === 'watch' || incident.state === 'mitigated') {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
     await deps.store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary }, moment });
     return;
   }
   const note: NewTimelineEntry = {
-    ...entryOf(cluster, incident, { code: 'over' }, summary),
-    happenedAt: word.goodSince,
+    ...buildEntry(cluster, incident, { code: 'over' }, summary),
+    happenedAt: notification.goodSince,
   };
-  for (const entry of await appendOnce(deps, [note], word.goodSince)) {
+  for (const entry of await appendOnce(deps, [note], notification.goodSince)) {
     await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   }
 }
 
-function saysAbout(code: WatchSays['code'], { way }: Finding): WatchSays {
-  return way.command === null ? { code } : { code, advises: commandWords(way.command) };
+function buildPayload(code: WatchEvent['code'], { way }: Finding): WatchEvent {
+  return way.command === null ? { code } : { code, advises: formatNextCommand(way.command) };
 }
 
-function entryOf(cluster: ClusterConfig, incident: Incident | null, says: WatchSays, text: string): NewTimelineEntry {
+function buildEntry(
+  cluster: ClusterConfig,
+  incident: Incident | null,
+  payload: WatchEvent,
+  text: string,
+): NewTimelineEntry {
   return {
     happenedAt: 0,
     kind: 'watch-said',
@@ -186,16 +224,21 @@ function entryOf(cluster: ClusterConfig, incident: Incident | null, says: WatchS
     actor: ACTOR,
     text,
     evidence: null,
-    says: [says],
+    says: [payload],
   };
 }
 
-function evidenceOf({ evidence }: Finding): string | null {
-  const lines = evidence.slice(0, MOST_EVIDENCE).map((one) => `${one.member} [${one.source}] ${evidenceWords(one)}`);
-  return lines.length === 0 ? null : cut(lines.join('\n'), LONGEST_EVIDENCE);
+function formatEvidenceLines({ evidence }: Finding): string | null {
+  const lines = evidence
+    .slice(0, MAX_EVIDENCE_LINES)
+    .map((one) => `${one.member} [${one.source}] ${formatEvidence(one)}`);
+  return lines.length === 0 ? null : truncate(lines.join('\n'), MAX_EVIDENCE_LENGTH);
 }
 
-/** Entries that are there since `from` are given back as they are: an earlier process had got so far. */
+/**
+ * Appends the entries, except those already recorded since `from`, for example by an earlier process. Returns both the
+ * existing and the new entries.
+ */
 async function appendOnce(
   { store, clock }: WatchDeps,
   entries: readonly NewTimelineEntry[],
@@ -203,19 +246,19 @@ async function appendOnce(
 ): Promise<readonly TimelineEntry[]> {
   const [first] = entries;
   if (first?.cluster == null) return [];
-  const recent = await store.listTimeline({ cluster: first.cluster, limit: RECENT });
-  const found = (entry: NewTimelineEntry): TimelineEntry | undefined =>
-    recent.find((each) => each.recordedAt >= from && topicOf(each) === topicOf(entry));
-  const missing = entries.filter((entry) => found(entry) === undefined);
+  const recent = await store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
+  const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
+    recent.find((each) => each.recordedAt >= from && dedupeKey(each) === dedupeKey(entry));
+  const missing = entries.filter((entry) => findExisting(entry) === undefined);
   const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
-  return [...entries.flatMap((entry) => found(entry) ?? []), ...added];
+  return [...entries.flatMap((entry) => findExisting(entry) ?? []), ...added];
 }
 
-/** What it says of what, whatever the words: two with the same topic say the same. */
-function topicOf({ kind, says, finding, members }: NewTimelineEntry): string {
+/** Returns a deduplication key that does not depend on the entry's wording. */
+function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
   return canonicalJson({ kind, codes: says?.map(({ code }) => code), finding, members });
 }
 
-function cut(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+function truncate(text: string, maxLength: number): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 }

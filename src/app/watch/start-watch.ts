@@ -1,50 +1,53 @@
 /**
- * The background loop over all clusters: each at its own pace, a few at a time, until it is told to stop. Owns pace and concurrency;
- * what one look does is in `watch-once.ts`. A look that fails is logged and made again at the next turn.
+ * The background monitoring loop, which probes each cluster at its own interval with limited concurrency. A single
+ * probe is handled in `watch-once.ts`. A failed probe is logged and retried in the next iteration.
  */
-import { type ChannelAsker, createChannelAsker } from './ask-channel.ts';
+import { type UpdateChecker, createUpdateChecker } from './ask-channel.ts';
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { waitUntilNext } from '../../domain/watch/schedule.ts';
+import { computeNextProbeDelay } from '../../domain/watch/schedule.ts';
 import { findCluster } from '../context/clusters.ts';
-import { findWatchSetting, periodOf, scopeOf } from './settings.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope } from './settings.ts';
 import type { WatchDeps } from './deps.ts';
-import { findWatchState, watchOnce, type Watched } from './watch-once.ts';
+import { findWatchState, watchOnce, type CachedWatchState } from './watch-once.ts';
 
 export interface WatchOptions {
-  /** Called with how much later than planned a look began, in ms. */
-  readonly onLook?: (cluster: ClusterConfig, lateMs: number) => void;
+  /** Called when a probe starts, with its delay relative to the schedule. */
+  readonly onProbe?: (cluster: ClusterConfig, lateMs: number) => void;
 }
 
 export interface Watch {
-  /** The list of clusters has another content: what is new is watched too, what is gone no longer, and another period counts now. */
+  /**
+   * Applies a changed cluster list: starts monitoring new clusters, stops monitoring removed ones and applies changed
+   * periods immediately.
+   */
   reconfigured(): void;
-  /** Begins no other look; resolves when those under way have ended. Idempotent. */
+  /** Stops starting probes, and resolves when those in progress have ended. Idempotent. */
   stop(): Promise<void>;
 }
 
-const LEAST_AT_ONCE = 16;
+const MIN_CONCURRENCY = 16;
 /**
- * A look is waiting for the most part, and that of members that are gone takes as long as their time-out. So each cluster has to have its
- * share, or with their number grows the time between two looks.
+ * Fraction of the clusters that can be probed concurrently. A probe mostly waits, for the full timeout if members are
+ * unreachable, so concurrency must scale with the number of clusters to keep the probe interval.
  */
-const SHARE_AT_ONCE = 1 / 6;
-/** How often a cluster that is not watched is asked whether it should be, in ms. */
-const OFF_MS = 5_000;
+const CONCURRENCY_PER_CLUSTER = 1 / 6;
+/** How often to check whether monitoring has been turned on for an unmonitored cluster. */
+const IDLE_POLL_MS = 5_000;
 
-interface Loop {
+interface LoopContext {
   readonly deps: WatchDeps;
   readonly options: WatchOptions;
   readonly limit: LimitFunction;
   readonly stopping: AbortSignal;
-  readonly channel: ChannelAsker | null;
+  readonly updateChecker: UpdateChecker | null;
 }
 
-/** The loop over one cluster. */
-interface Looking {
-  /** Ends its sleep. */
+/** The monitoring loop of one cluster. */
+interface ClusterLoop {
+  /** Aborted to wake the loop from its sleep. */
   wake: AbortController;
   everyMs: number | null;
   ended: Promise<void>;
@@ -52,22 +55,22 @@ interface Looking {
 
 export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
   const stopping = new AbortController();
-  // Every look that is under way listens to it.
+  // Every probe in progress adds a listener to this signal.
   setMaxListeners(0, stopping.signal);
   const { signal } = stopping;
-  const channel = deps.offers === undefined ? null : createChannelAsker(deps, deps.offers, signal);
-  const loop: Loop = { deps, options, limit: pLimit(LEAST_AT_ONCE), stopping: signal, channel };
-  const all = new Map<ClusterName, Looking>();
+  const updateChecker = deps.offers === undefined ? null : createUpdateChecker(deps, deps.offers, signal);
+  const context: LoopContext = { deps, options, limit: pLimit(MIN_CONCURRENCY), stopping: signal, updateChecker };
+  const all = new Map<ClusterName, ClusterLoop>();
 
   function reconfigured(): void {
-    for (const [name, looking] of all) {
-      if (findCluster(deps, name)?.watchEveryMs !== looking.everyMs) looking.wake.abort();
+    for (const [name, clusterLoop] of all) {
+      if (findCluster(deps, name)?.watchEveryMs !== clusterLoop.everyMs) clusterLoop.wake.abort();
     }
     for (const { name, watchEveryMs } of deps.clusters) {
       if (all.has(name) || signal.aborted) continue;
-      const looking: Looking = { wake: new AbortController(), everyMs: watchEveryMs, ended: Promise.resolve() };
-      all.set(name, looking);
-      looking.ended = keepLooking(loop, name, looking).finally(() => all.delete(name));
+      const clusterLoop: ClusterLoop = { wake: new AbortController(), everyMs: watchEveryMs, ended: Promise.resolve() };
+      all.set(name, clusterLoop);
+      clusterLoop.ended = monitorCluster(context, name, clusterLoop).finally(() => all.delete(name));
     }
   }
 
@@ -80,75 +83,75 @@ export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
         stopping.abort();
         const loops = [...all.values()];
         for (const { wake } of loops) wake.abort();
-        await Promise.all(loops.map((looking) => looking.ended));
-        await channel?.idle();
+        await Promise.all(loops.map((clusterLoop) => clusterLoop.ended));
+        await updateChecker?.idle();
       })();
       return ended;
     },
   };
 }
 
-/** Until the watch is stopped or the cluster is configured no more. */
-async function keepLooking(loop: Loop, name: ClusterName, looking: Looking): Promise<void> {
-  const { deps, stopping } = loop;
-  const memory: Memory = { kept: null, wasOn: false, dueAt: deps.clock.monotonicMs() };
+/** Monitors one cluster until monitoring stops or the cluster is removed from the configuration. */
+async function monitorCluster(context: LoopContext, name: ClusterName, clusterLoop: ClusterLoop): Promise<void> {
+  const { deps, stopping } = context;
+  const loopState: LoopState = { cached: null, wasOn: false, dueAt: deps.clock.monotonicMs() };
   for (;;) {
     const cluster = findCluster(deps, name);
     if (cluster === undefined || stopping.aborted) return;
-    if (cluster.watchEveryMs !== looking.everyMs) memory.wasOn = false;
-    looking.everyMs = cluster.watchEveryMs;
-    let waitMs = OFF_MS;
+    if (cluster.watchEveryMs !== clusterLoop.everyMs) loopState.wasOn = false;
+    clusterLoop.everyMs = cluster.watchEveryMs;
+    let waitMs = IDLE_POLL_MS;
     try {
-      waitMs = await turn(loop, cluster, memory);
+      waitMs = await runIteration(context, cluster, loopState);
     } catch (cause) {
       deps.log.error('a look of the watch failed', { cluster: name }, cause);
     }
-    memory.dueAt = deps.clock.monotonicMs() + waitMs;
-    // What changed while it looked counts too.
-    if (!looking.wake.signal.aborted) await deps.timers.sleep(waitMs, looking.wake.signal);
-    if (looking.wake.signal.aborted) looking.wake = new AbortController();
+    loopState.dueAt = deps.clock.monotonicMs() + waitMs;
+    // Skip the sleep if the configuration changed during the probe.
+    if (!clusterLoop.wake.signal.aborted) await deps.timers.sleep(waitMs, clusterLoop.wake.signal);
+    if (clusterLoop.wake.signal.aborted) clusterLoop.wake = new AbortController();
   }
 }
 
-interface Memory {
-  kept: Watched | null;
+interface LoopState {
+  cached: CachedWatchState | null;
   wasOn: boolean;
-  /** When this turn was to begin, by the monotonic clock. */
+  /** The scheduled start of this iteration, on the monotonic clock. */
   dueAt: number;
 }
 
-/** One turn; returns the wait until the next, in ms. */
-async function turn(loop: Loop, cluster: ClusterConfig, memory: Memory): Promise<number> {
-  const { deps, options, limit, stopping, channel } = loop;
+/** Runs one iteration and returns the delay until the next, in ms. */
+async function runIteration(context: LoopContext, cluster: ClusterConfig, loopState: LoopState): Promise<number> {
+  const { deps, options, limit, stopping, updateChecker } = context;
   const setting = await findWatchSetting(deps.store, cluster.name);
-  const periodMs = periodOf(cluster, setting, scopeOf(deps.chats));
+  const periodMs = getWatchPeriod(cluster, setting, getWatchScope(deps.chats));
   if (periodMs === null) {
-    memory.wasOn = false;
-    return OFF_MS;
+    loopState.wasOn = false;
+    return IDLE_POLL_MS;
   }
-  if (!memory.wasOn) {
-    // The first looks are spread over a period, so that a start does not ask everybody at once.
-    memory.wasOn = true;
-    return periodMs * randomOf(deps);
+  if (!loopState.wasOn) {
+    // Spread the first probes over one period, so that a start does not probe all clusters at once.
+    loopState.wasOn = true;
+    return periodMs * randomFraction(deps);
   }
   const planned = deps.clock.monotonicMs();
-  limit.concurrency = Math.max(LEAST_AT_ONCE, Math.ceil(deps.clusters.length * SHARE_AT_ONCE));
+  limit.concurrency = Math.max(MIN_CONCURRENCY, Math.ceil(deps.clusters.length * CONCURRENCY_PER_CLUSTER));
   return limit(async () => {
     if (stopping.aborted) return 0;
-    options.onLook?.(cluster, deps.clock.monotonicMs() - memory.dueAt);
-    const before = memory.kept ?? { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
-    const { state, writtenAt, again } = await watchOnce(deps, cluster, setting, before, { stopping, channel });
-    memory.kept = { state, writtenAt };
+    options.onProbe?.(cluster, deps.clock.monotonicMs() - loopState.dueAt);
+    const before = loopState.cached ?? { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
+    const { state, writtenAt, again } = await watchOnce(deps, cluster, setting, before, { stopping, updateChecker });
+    loopState.cached = { state, writtenAt };
     const { silentLooks, told } = state;
     const inTrouble = told.length > 0;
-    const wait = waitUntilNext({ periodMs, again, silentLooks, inTrouble, random: randomOf(deps) });
+    const wait = computeNextProbeDelay({ periodMs, again, silentLooks, inTrouble, random: randomFraction(deps) });
     return Math.max(0, wait - (deps.clock.monotonicMs() - planned));
   });
 }
 
-/** From 0 to 1, drawn from the port of random ids. */
-function randomOf({ ids }: WatchDeps): number {
-  let mixed = 2_166_136_261;
-  for (const sign of ids.token()) mixed = Math.imul(mixed ^ sign.charCodeAt(0), 16_777_619) >>> 0;
-  return mixed / 2 ** 32;
+/** Returns a number in [0, 1), derived from the `ids` port's random tokens. */
+function randomFraction({ ids }: WatchDeps): number {
+  let hash = 2_166_136_261;
+  for (const char of ids.token()) hash = Math.imul(hash ^ char.charCodeAt(0), 16_777_619) >>> 0;
+  return hash / 2 ** 32;
 }

@@ -1,80 +1,85 @@
 /**
- * One look of the watch at one cluster: probe, write down what changed, decide, say it, remember. What is said goes out before it is
- * remembered as said, and saying it again adds nothing: a process that dies in between repeats no word.
+ * One monitoring pass over one cluster: probe, record changes, decide, notify and save the state. Notifications are
+ * published before the state is saved and are idempotent, so a crash in between neither loses nor repeats one.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { diagnose } from '../../domain/diagnosis/index.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { isAtWork } from '../../domain/run/run.ts';
-import { decide, type Surroundings, afterRecovery } from '../../domain/watch/decide.ts';
-import { type Offered, offeredIn } from '../../domain/watch/offered.ts';
-import { type Sight, sightOf, type Trouble } from '../../domain/watch/assessment.ts';
-import { isWorthKeeping, type WatchState } from '../../domain/watch/state.ts';
+import { isRunInProgress } from '../../domain/run/run.ts';
+import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
+import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/offered.ts';
+import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
+import { shouldPersistState, type WatchState } from '../../domain/watch/state.ts';
 import { parseWatchState } from './remembered.ts';
 import type { Store } from '../../ports/store.ts';
-import { recordLook } from '../status/findings-memory.ts';
-import type { ChannelAsker } from './ask-channel.ts';
+import { recordProbe } from '../status/findings-memory.ts';
+import type { UpdateChecker } from './ask-channel.ts';
 import type { WatchDeps } from './deps.ts';
 import { isMuted, type WatchSetting } from './settings.ts';
-import { speak } from './speak.ts';
+import { publishNotification } from './speak.ts';
 
-export interface Watched {
+export interface CachedWatchState {
   readonly state: WatchState;
-  /** When the state was last written, ms UTC; null when it never was here. */
+  /** When the state was last saved, in ms since the epoch. Null if this process has not saved it yet. */
   readonly writtenAt: number | null;
 }
 
-export interface Looked extends Watched {
+export interface WatchPassResult extends CachedWatchState {
   readonly again: boolean;
 }
 
-export interface LookOptions {
+export interface WatchPassOptions {
   readonly stopping?: AbortSignal;
-  /** Null where nobody asks what the members' channels offer. */
-  readonly channel?: ChannelAsker | null;
+  /** Null if this process does not check for available updates. */
+  readonly updateChecker?: UpdateChecker | null;
 }
 
-/** Longest time for which a state that only moved on is kept in the process alone, in ms. */
+/** Maximum time for which a state without significant changes is kept only in memory. */
 const FLUSH_MS = 5 * 60_000;
 
 export async function watchOnce(
   deps: WatchDeps,
   cluster: ClusterConfig,
   setting: WatchSetting,
-  before: Watched,
-  { stopping, channel = null }: LookOptions = {},
-): Promise<Looked> {
+  before: CachedWatchState,
+  { stopping, updateChecker = null }: WatchPassOptions = {},
+): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
-  const wasAtWork = await isWorkedOn(store, cluster.name);
+  const wasRunActive = await hasActiveRun(store, cluster.name);
   const observation = await unlessStopped(prober.probe(cluster), stopping);
   if (observation === null) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
-  await recordLook(deps, cluster, diagnosis, observation);
-  const around = await surroundingsOf(deps, cluster.name, setting, wasAtWork);
-  const memory = channel === null ? {} : await channel.memoryOf(cluster.name);
-  const offered = offeredIn({ observation, diagnosis, memory, releases });
-  const sight = withOffered(sightOf(diagnosis, observation.endedAt), offered);
-  const verifiedAt = sight.out.length === 0 || around.quiet === 'run' ? null : await findVerified(store, cluster.name);
-  const { state, words, again } = decide(afterRecovery(before.state, verifiedAt), sight, around);
-  for (const word of words) await speak(deps, cluster, word);
-  // A run has the members to itself.
-  if (around.quiet !== 'run') channel?.ask(cluster, observation);
+  await recordProbe(deps, cluster, diagnosis, observation);
+  const circumstances = await loadCircumstances(deps, cluster.name, setting, wasRunActive);
+  const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
+  const updates = listUpdateFindings({ observation, diagnosis, memory: updateState, releases });
+  const assessment = withUpdateWarnings(assessDiagnosis(diagnosis, observation.endedAt), updates);
+  const verifiedAt =
+    assessment.out.length === 0 || circumstances.quiet === 'run' ? null : await findVerifiedAt(store, cluster.name);
+  const { state, words, again } = decideNotifications(
+    resetAfterRecovery(before.state, verifiedAt),
+    assessment,
+    circumstances,
+  );
+  for (const notification of words) await publishNotification(deps, cluster, notification);
+  // Do not query the members for updates while a run is executing on them.
+  if (circumstances.quiet !== 'run') updateChecker?.check(cluster, observation);
   const now = deps.clock.nowMs();
   const isOld = before.writtenAt === null || now - before.writtenAt >= FLUSH_MS;
-  if (!isOld && !isWorthKeeping(before.state, state)) return { state, writtenAt: before.writtenAt, again };
-  await store.setMeta(keyOf(cluster.name), JSON.stringify(state));
+  if (!isOld && !shouldPersistState(before.state, state)) return { state, writtenAt: before.writtenAt, again };
+  await store.setMeta(metaKey(cluster.name), JSON.stringify(state));
   return { state, writtenAt: now, again };
 }
 
-function withOffered(sight: Sight, offered: readonly Offered[]): Sight {
-  const warnings = offered.map(({ finding, key }): Trouble => {
+function withUpdateWarnings(assessment: Assessment, updates: readonly UpdateFinding[]): Assessment {
+  const warnings = updates.map(({ finding, key }): Alert => {
     const { kind, severity, members } = finding;
     return { key, kind, severity, members, finding };
   });
-  return { ...sight, warnings: [...sight.warnings, ...warnings] };
+  return { ...assessment, warnings: [...assessment.warnings, ...warnings] };
 }
 
-/** Null when the watch is stopped meanwhile: an answer that comes then is nobody's. */
+/** Resolves to null, discarding the result of `work`, if monitoring stops first. */
 function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal | undefined): Promise<T | null> {
   if (stopping === undefined) return work;
   return new Promise((resolve, reject) => {
@@ -86,33 +91,36 @@ function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal | undefined): 
 }
 
 export async function findWatchState(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchState> {
-  return parseWatchState(await store.getMeta(keyOf(cluster)));
+  return parseWatchState(await store.getMeta(metaKey(cluster)));
 }
 
-function keyOf(cluster: ClusterName): string {
+function metaKey(cluster: ClusterName): string {
   return `watch:${cluster}`;
 }
 
-async function surroundingsOf(
+async function loadCircumstances(
   { store, clock }: WatchDeps,
   cluster: ClusterName,
   setting: WatchSetting,
-  wasAtWork: boolean,
-): Promise<Surroundings> {
+  wasRunActive: boolean,
+): Promise<WatchConditions> {
   const incident = await store.findOpenIncident(cluster);
   const isMitigated = incident?.state === 'mitigated';
-  // A run that began or ended while the members were asked is in what they said.
-  if (wasAtWork || (await isWorkedOn(store, cluster))) return { quiet: 'run', isMitigated };
+  // A run that started or ended during the probe has also affected its result.
+  if (wasRunActive || (await hasActiveRun(store, cluster))) return { quiet: 'run', isMitigated };
   return { quiet: isMuted(setting, clock.nowMs()) ? 'muted' : null, isMitigated };
 }
 
-async function isWorkedOn(store: Store, cluster: ClusterName): Promise<boolean> {
+async function hasActiveRun(store: Store, cluster: ClusterName): Promise<boolean> {
   const run = await store.findActiveRun(cluster);
-  return run !== null && isAtWork(run);
+  return run !== null && isRunInProgress(run);
 }
 
-/** When the newest run succeeded; null where it did not, or an incident still says that there is harm. */
-async function findVerified(store: Store, cluster: ClusterName): Promise<number | null> {
+/**
+ * Returns the end time of the newest run if it succeeded. Returns null otherwise, or if an open incident is not yet
+ * mitigated.
+ */
+async function findVerifiedAt(store: Store, cluster: ClusterName): Promise<number | null> {
   const incident = await store.findOpenIncident(cluster);
   if (incident !== null && incident.state !== 'mitigated') return null;
   const [run] = await store.listRuns({ cluster, limit: 1 });

@@ -4,10 +4,10 @@ import { message, nextCommand, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { platformName, ANSWER_CARD } from '../../messages/cards/answers.ts';
 
-export function absentMessage(platform: Platform, reason: string): Message {
-  const words = ANSWER_CARD.absent(platformName(platform));
-  return message(words, 'warning', [
-    text(words),
+export function disconnectedMessage(platform: Platform, reason: string): Message {
+  const summary = ANSWER_CARD.absent(platformName(platform));
+  return message(summary, 'warning', [
+    text(summary),
     text('The reason: ', reason),
     text(ANSWER_CARD.meanwhile()),
     nextCommand('doctor'),

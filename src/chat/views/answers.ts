@@ -2,16 +2,16 @@
 import type { CheckData, ProblemData, RefusalData } from '../../domain/json-output.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
-import { fitting, MOST_LINES } from '../budget.ts';
-import { fields, heading, message, nextCommand, nextWords, people, text } from '../build.ts';
+import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
+import { fields, heading, message, nextCommand, nextStepBlock, people, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
 import { plural } from '../../messages/grammar.ts';
-import { VERDICT_WORDS, ANSWER_CARD } from '../../messages/cards/answers.ts';
-import { phraseText } from '../../domain/common/rich-text.ts';
+import { VERDICT_MESSAGES, ANSWER_CARD } from '../../messages/cards/answers.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
-  return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: phraseText(refusal.next) };
+  return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: richTextToString(refusal.next) };
 }
 
 /** `title` says what was refused: "Not recovering prod". Nothing was changed, or it would be no refusal. */
@@ -19,13 +19,15 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
   const texts = refusal.reasons.map((reason) => reason.text);
   // The reader has to choose between these, so none can be left out.
   const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
-  const shown = isChoice ? texts : fitting(texts, MOST_LINES.refusal - 2);
+  const shown = isChoice ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 2);
   const more = texts.length - shown.length;
-  const named = MATTERS_WHO.has(refusal.reasons[0]?.code ?? '')
+  const authorized = AUTHORIZATION_CODES.has(refusal.reasons[0]?.code ?? '')
     ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])
     : [];
   const next =
-    named.length === 0 ? nextWords(refusal.next) : text('Next: Ask ', ...people(named, MOST_NAMED, 'or'), '.');
+    authorized.length === 0
+      ? nextStepBlock(refusal.next)
+      : text('Next: Ask ', ...people(authorized, MAX_NAMED_USERS, 'or'), '.');
   return message(
     `${title}: ${texts[0] ?? ANSWER_CARD.noReason()}`,
     'warning',
@@ -33,29 +35,29 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
       heading(title),
       ...shown.map((each) => text(each)),
       ...(more === 0 ? [] : [text(`${plural(more, 'more reason')} after that.`)]),
-      ...(actions.length === 0 || named.length > 0 ? [next] : []),
+      ...(actions.length === 0 || authorized.length > 0 ? [next] : []),
     ],
     actions,
   );
 }
 
-const MOST_NAMED = 3;
+const MAX_NAMED_USERS = 3;
 /** Another person may. */
-const MATTERS_WHO: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
+const AUTHORIZATION_CODES: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
 
 export function problemData(problem: Problem): ProblemData {
-  return { kind: 'problem', code: problem.code, text: problem.text, next: phraseText(problem.next) };
+  return { kind: 'problem', code: problem.code, text: problem.text, next: richTextToString(problem.next) };
 }
 
 export function problemMessage(problem: Problem): Message {
   return message(problem.text, problem.code === 'internal' ? 'danger' : 'warning', [
     text(problem.text),
-    nextWords(problem.next),
+    nextStepBlock(problem.next),
   ]);
 }
 
 export function checkMessage(data: CheckData): Message {
-  const title = `Moving ${data.cluster} to ${data.to} ${VERDICT_WORDS[data.verdict]}`;
+  const title = `Moving ${data.cluster} to ${data.to} ${VERDICT_MESSAGES[data.verdict]}`;
   const tone = data.verdict === 'safe' ? 'good' : data.verdict === 'unsafe' ? 'danger' : 'warning';
   return message(title, tone, [
     heading(title),

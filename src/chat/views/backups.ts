@@ -1,15 +1,15 @@
 /** What copies a run left on its members: where, how large, with which hash, and what they are good for. */
 import type { BackupData } from '../../domain/json-output.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { StepSays } from '../../domain/message-params/step.ts';
+import type { StepNote } from '../../domain/message-params/step.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import { describeDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/spans.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { BACKUP_TABLE } from '../../messages/cards/run.ts';
 
 /** What a member says of its copy; null where it is none of that. */
-function copyOf(note: StepSays | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
+function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
   if (note?.code !== 'answer') return null;
   const { bytes = '', sha256 = '', consistent } = note.values;
   if (!/^\d{1,15}$/.test(bytes) || !/^[0-9a-f]{64}$/.test(sha256)) return null;
@@ -17,18 +17,18 @@ function copyOf(note: StepSays | null): Pick<BackupData, 'bytes' | 'sha256' | 'r
 }
 
 /** From what each step said when it was done; one that was taken as done by a person said nothing. */
-export function backupsOf(run: Run, prunedAt: number | null): readonly BackupData[] {
+export function listBackups(run: Run, prunedAt: number | null): readonly BackupData[] {
   const ids = new Set(
     run.plan.stages.flatMap(({ steps }) => steps.filter(({ call }) => call.kind === 'back-up').map(({ id }) => id)),
   );
   return run.steps.flatMap(({ id, member, state, note, endedAt }) => {
-    const copy = copyOf(note);
-    if (!ids.has(id) || state !== 'done' || copy === null) return [];
+    const backup = parseBackupResult(note);
+    if (!ids.has(id) || state !== 'done' || backup === null) return [];
     return [
       {
         member,
         path: `/var/snap/lxd/common/lockstep/${run.id}/database.tgz`,
-        ...copy,
+        ...backup,
         at: endedAt === null ? null : isoTime(endedAt),
         prunedAt: prunedAt === null ? null : isoTime(prunedAt),
       },
@@ -44,7 +44,7 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
       backups.map(({ member, bytes, at, restorable, prunedAt }) => [
         member,
         String(bytes),
-        at === null ? '?' : describeDuration(now - Date.parse(at)),
+        at === null ? '?' : formatDuration(now - Date.parse(at)),
         prunedAt === null ? (restorable ? BACKUP_TABLE.restorable() : BACKUP_TABLE.evidence()) : BACKUP_TABLE.pruned(),
       ]),
     ),

@@ -4,8 +4,8 @@ import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration } from '../../messages/spans.ts';
-import { standsWords } from '../../messages/cards/values.ts';
+import { formatDuration } from '../../messages/spans.ts';
+import { formatRunState } from '../../messages/cards/values.ts';
 import { plural, listAll } from '../../messages/grammar.ts';
 import { HOME_PAGE } from '../../messages/cards/status.ts';
 
@@ -25,11 +25,11 @@ export interface HomeView {
   readonly actions: readonly Action[];
 }
 
-const MOST_TITLES = 3;
+const MAX_TITLES = 3;
 
 export function homeMessage(view: HomeView): Message {
   const waiting = view.runs.filter(({ state }) => state === 'awaiting-approval');
-  const underWay = view.runs.filter(({ state }) => state !== 'awaiting-approval');
+  const inProgress = view.runs.filter(({ state }) => state !== 'awaiting-approval');
   const title = [
     plural(view.clusters.length, 'cluster'),
     view.incidents.length === 0 ? HOME_PAGE.noIncident() : plural(view.incidents.length, 'open incident'),
@@ -45,17 +45,17 @@ export function homeMessage(view: HomeView): Message {
     ...section('Open incidents', view.incidents.map(incidentBlock)),
     ...section(
       'Under way',
-      underWay.flatMap((run) => runBlocks(run, view.now)),
+      inProgress.flatMap((run) => runBlocks(run, view.now)),
     ),
     ...section(
       'Clusters',
-      troubledFirst(view.clusters).flatMap((cluster) => clusterBlocks(cluster, view.now)),
+      sortUnhealthyFirst(view.clusters).flatMap((cluster) => clusterBlocks(cluster, view.now)),
     ),
   ];
-  return message(title, toneOf(view), blocks, view.actions);
+  return message(title, getTone(view), blocks, view.actions);
 }
 
-function toneOf({ incidents, runs }: HomeView): Tone {
+function getTone({ incidents, runs }: HomeView): Tone {
   if (incidents.some(({ state }) => state === 'open' || state === 'acknowledged')) return 'danger';
   return runs.length + incidents.length > 0 ? 'info' : 'good';
 }
@@ -65,8 +65,8 @@ function section(title: string, blocks: readonly Block[]): readonly Block[] {
 }
 
 function runBlocks(run: Run, now: number): readonly Block[] {
-  const left = run.state === 'awaiting-approval' ? `, ${describeDuration(run.expiresAt - now)} left` : '';
-  return [text(mono(run.id), ` on ${run.cluster}: `, strong(run.strategy), `, ${standsWords(run)}${left}`)];
+  const left = run.state === 'awaiting-approval' ? `, ${formatDuration(run.expiresAt - now)} left` : '';
+  return [text(mono(run.id), ` on ${run.cluster}: `, strong(run.strategy), `, ${formatRunState(run)}${left}`)];
 }
 
 function incidentBlock(incident: Incident): Block {
@@ -77,33 +77,33 @@ function incidentBlock(incident: Incident): Block {
 
 type ClusterView = HomeView['clusters'][number];
 
-function isServing({ memory }: ClusterView): boolean {
+function isOnline({ memory }: ClusterView): boolean {
   return memory !== null && Object.values(memory.states).every((state) => state === 'serving');
 }
 
 /** Those that need somebody come first: a page has an end. */
-function troubledFirst(clusters: HomeView['clusters']): readonly ClusterView[] {
-  const rank = (cluster: ClusterView): number => (isServing(cluster) ? ((cluster.titles ?? []).length > 0 ? 1 : 2) : 0);
+function sortUnhealthyFirst(clusters: HomeView['clusters']): readonly ClusterView[] {
+  const rank = (cluster: ClusterView): number => (isOnline(cluster) ? ((cluster.titles ?? []).length > 0 ? 1 : 2) : 0);
   return clusters.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** One line where all members serve. */
 function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
   const { name, memory } = cluster;
-  const titles = (cluster.titles ?? []).slice(0, MOST_TITLES);
+  const titles = (cluster.titles ?? []).slice(0, MAX_TITLES);
   if (memory === null) return [text(strong(name), HOME_PAGE.notLookedAt())];
-  const ago = `${describeDuration(Math.max(0, now - memory.at))} ago`;
+  const ago = `${formatDuration(Math.max(0, now - memory.at))} ago`;
   const states = Object.entries(memory.states);
-  if (isServing(cluster)) {
-    const found = titles.length === 0 ? '' : ` ${titles.join('; ')}.`;
-    return [text(strong(name), `: all ${plural(states.length, 'member')} served ${ago}.${found}`)];
+  if (isOnline(cluster)) {
+    const findings = titles.length === 0 ? '' : ` ${titles.join('; ')}.`;
+    return [text(strong(name), `: all ${plural(states.length, 'member')} served ${ago}.${findings}`)];
   }
-  const serving = states.filter(([, state]) => state === 'serving').length;
-  const troubled = [...new Set(states.map(([, state]) => state))].filter((state) => state !== 'serving');
-  const others = troubled.map(
+  const online = states.filter(([, state]) => state === 'serving').length;
+  const offlineStates = [...new Set(states.map(([, state]) => state))].filter((state) => state !== 'serving');
+  const others = offlineStates.map(
     (state) => `; ${listAll(states.filter(([, each]) => each === state).map(([member]) => member))} ${state}`,
   );
-  const head = `${serving} of ${plural(states.length, 'member')} serving${others.join('')}`;
+  const head = `${online} of ${plural(states.length, 'member')} serving${others.join('')}`;
   return [
     text(strong(name), `: ${head}`),
     ...titles.map((title) => note(title)),

@@ -1,17 +1,17 @@
 /** An incident as a card, as the answer to a change of it, and the list of them; with their data. */
 import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { Incident, Moment } from '../../domain/incident/incident.ts';
+import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { shortened } from '../../messages/grammar.ts';
+import { truncateSentences } from '../../messages/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
-import { headlineOf, type Standing } from '../../messages/cards/headline.ts';
+import { formatOutageHeadline, type MemberStateEntry } from '../../messages/cards/headline.ts';
 import { approvalBlocks, type PlanView } from './plan.ts';
-import { headOf } from '../../messages/cards/run.ts';
-import { progressBlocks, toneOfRun } from './run.ts';
-import { incidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
+import { formatRunHeadline } from '../../messages/cards/run.ts';
+import { progressBlocks, getRunTone } from './run.ts';
+import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 
 export function incidentData(incident: Incident): IncidentData {
   return { kind: 'incident', ...incidentFields(incident) };
@@ -33,11 +33,11 @@ function incidentFields(incident: Incident): Omit<IncidentData, 'kind'> {
     origin,
     openedAt: isoTime(incident.opened.at),
     openedBy: incident.opened.by,
-    acknowledgedAt: isoOf(incident.acknowledged),
+    acknowledgedAt: toIsoTime(incident.acknowledged),
     acknowledgedBy: incident.acknowledged?.by ?? null,
-    mitigatedAt: isoOf(incident.mitigated),
+    mitigatedAt: toIsoTime(incident.mitigated),
     mitigatedBy: incident.mitigated?.by ?? null,
-    resolvedAt: isoOf(incident.resolved),
+    resolvedAt: toIsoTime(incident.resolved),
     resolvedBy: incident.resolved?.by ?? null,
     reopens,
     summary,
@@ -45,14 +45,14 @@ function incidentFields(incident: Incident): Omit<IncidentData, 'kind'> {
   };
 }
 
-function isoOf(moment: Moment | null): string | null {
-  return moment === null ? null : isoTime(moment.at);
+function toIsoTime(event: Attribution | null): string | null {
+  return event === null ? null : isoTime(event.at);
 }
 
 export interface IncidentView {
   readonly incident: Incident;
   /** What each member did at the last look; empty before the first. */
-  readonly standings: readonly Standing[];
+  readonly memberStates: readonly MemberStateEntry[];
   /** The recovery that is under way or waits for somebody. */
   readonly run: Run | null;
   /** What has to be known to approve it, while it waits for that. */
@@ -65,50 +65,55 @@ export interface IncidentView {
 /** The one place to look: what is wrong, who is on it, what is needed of whom. Edited as things go; its thread has the rest. */
 export function incidentMessage(view: IncidentView): Message {
   const { incident, run, actions } = view;
-  const title = `${incident.cluster}: ${headOfIncident(view)}`;
+  const title = `${incident.cluster}: ${formatIncidentHeadline(view)}`;
   return message(
     title,
-    run === null ? toneOf(incident) : toneOfRun(run),
-    [heading(title), ...storyOf(view), ...(run === null ? [] : runBlocks(view, run)), ownersNote(view)],
+    run === null ? getTone(incident) : getRunTone(run),
+    [heading(title), ...descriptionBlocks(view), ...(run === null ? [] : runBlocks(view, run)), footerNote(view)],
     actions,
   );
 }
 
-function headOfIncident({ incident, run, standings }: IncidentView): string {
-  if (run !== null) return headOf(run);
+function formatIncidentHeadline({ incident, run, memberStates }: IncidentView): string {
+  if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
-  const down = headlineOf(standings);
+  const down = formatOutageHeadline(memberStates);
   if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(incident);
-  const what = down ?? shortened(incident.title, LONGEST_HEAD);
-  return incident.lead === null ? INCIDENT_CARD.nobodyOnIt(what) : what;
+  const headline = down ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
+  return incident.lead === null ? INCIDENT_CARD.nobodyOnIt(headline) : headline;
 }
 
 /** In characters; the whole title stands below. */
-const LONGEST_HEAD = 90;
+const MAX_HEADLINE_LENGTH = 90;
 
 /** What it is about, as far as the first line does not say it. Under way, how it goes counts more. */
-function storyOf({ incident, run, standings }: IncidentView): readonly Block[] {
-  const down = headlineOf(standings);
+function descriptionBlocks({ incident, run, memberStates }: IncidentView): readonly Block[] {
+  const down = formatOutageHeadline(memberStates);
   if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
-  const isSaid = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
-  if (isSaid && incident.title.length <= LONGEST_HEAD) return [];
+  const isInHeadline = run === null && down === null && incident.state !== 'mitigated' && incident.state !== 'resolved';
+  if (isInHeadline && incident.title.length <= MAX_HEADLINE_LENGTH) return [];
   return [
-    text(shortened(run === null || down === null ? incident.title : `${down}. ${incident.title}`, LONGEST_STORY)),
+    text(
+      truncateSentences(
+        run === null || down === null ? incident.title : `${down}. ${incident.title}`,
+        MAX_DESCRIPTION_LENGTH,
+      ),
+    ),
   ];
 }
 
 /** In characters: four lines of a phone. */
-const LONGEST_STORY = 170;
+const MAX_DESCRIPTION_LENGTH = 170;
 
 /** Lines: its own card in the thread has more of it. */
-const MOST_EXPLANATION = 3;
+const MAX_EXPLANATION_LINES = 3;
 
 function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
-  return plan === null ? progressBlocks(run, now, MOST_EXPLANATION) : approvalBlocks(plan);
+  return plan === null ? progressBlocks(run, now, MAX_EXPLANATION_LINES) : approvalBlocks(plan);
 }
 
 /** What it was, who is on it, how bad, since when. */
-function ownersNote({ incident, now }: IncidentView): Block {
+function footerNote({ incident, now }: IncidentView): Block {
   const { lead, severity, opened, summary, id } = incident;
   const parts = [
     summary,
@@ -120,19 +125,19 @@ function ownersNote({ incident, now }: IncidentView): Block {
 }
 
 /** What a person is told who changed it; the card says the rest, and `place` where it stands if that is elsewhere. */
-export function incidentAnswer(words: string, incident: Incident, place: readonly Part[] = []): Message {
-  const where = place.length === 0 ? [] : [text(...place)];
-  return message(words, toneOf(incident), [text(words), ...where, nextCommand(...commandsAfterIncident(incident))]);
+export function incidentAnswer(reply: string, incident: Incident, location: readonly Part[] = []): Message {
+  const where = location.length === 0 ? [] : [text(...location)];
+  return message(reply, getTone(incident), [text(reply), ...where, nextCommand(...commandsAfterIncident(incident))]);
 }
 
 export function incidentsMessage(incidents: readonly Incident[], cluster: string | null): Message {
   const [newest] = incidents;
   if (newest === undefined) {
-    const words = INCIDENT_CARD.none();
-    return message(words, 'neutral', [text(words), nextCommand(`incident open ${cluster ?? '<cluster>'} <title>`)]);
+    const reply = INCIDENT_CARD.none();
+    return message(reply, 'neutral', [text(reply), nextCommand(`incident open ${cluster ?? '<cluster>'} <title>`)]);
   }
   const open = incidents.filter(({ state }) => state !== 'resolved').length;
-  const title = incidentsTitle(incidents.length, open);
+  const title = formatIncidentsTitle(incidents.length, open);
   return message(title, open > 0 ? 'warning' : 'neutral', [
     heading(title),
     table(
@@ -151,7 +156,7 @@ export function incidentsMessage(incidents: readonly Incident[], cluster: string
   ]);
 }
 
-function toneOf({ state, severity }: Incident): Tone {
+function getTone({ state, severity }: Incident): Tone {
   if (state === 'resolved' || state === 'mitigated') return 'good';
   return severity === 'minor' ? 'warning' : 'danger';
 }

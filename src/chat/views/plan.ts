@@ -3,15 +3,15 @@
  * rolled back, who may approve and until when. Owns the card and its `data`.
  */
 import type { PlanData } from '../../domain/json-output.ts';
-import { momentWords, describeDuration } from '../../messages/spans.ts';
+import { formatScheduledTime, formatDuration } from '../../messages/spans.ts';
 import { isBreakGlass } from '../../domain/strategies/index.ts';
-import { takesGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
-import type { Lapsed } from '../../domain/policy/approval-validity.ts';
+import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
-import { lapsedWords } from '../../messages/access.ts';
-import { planWords } from '../../messages/plans/index.ts';
-import { stageTitle } from '../../messages/plans/stages.ts';
-import { takeOverWords } from '../../messages/plans/take-over.ts';
+import { formatInvalidatedApprovals } from '../../messages/access.ts';
+import { formatPlan } from '../../messages/plans/index.ts';
+import { formatStageTitle } from '../../messages/plans/stages.ts';
+import { formatTakeover } from '../../messages/plans/take-over.ts';
 import {
   code,
   fields,
@@ -29,17 +29,17 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { briefOf, type UpgradeAside } from '../../messages/cards/brief.ts';
+import { summarizePlan, type UpgradeCardContext } from '../../messages/cards/brief.ts';
 import { listAll } from '../../messages/grammar.ts';
 import {
-  waitsWords,
-  guardWords,
-  needsWords,
-  nobodyMayWords,
-  askedWords,
+  formatApprovalHeadline,
+  formatPatchConditions,
+  formatApprovalsNeeded,
+  formatNoApprovers,
+  formatRequester,
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
-import { strategyWords } from '../../messages/strategies.ts';
+import { formatStrategySummary } from '../../messages/strategies.ts';
 
 export interface PlanView {
   /** Null for a dry run. */
@@ -51,12 +51,12 @@ export interface PlanView {
   readonly expiresAt: number | null;
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
-  readonly upgrade?: UpgradeAside;
+  readonly upgrade?: UpgradeCardContext;
   readonly requestedBy: string;
   readonly reason: string | null;
   readonly approvals: readonly ApprovalRecord[];
   /** Approvals that were given and do not count any more. */
-  readonly lapsed?: readonly Lapsed[];
+  readonly lapsed?: readonly InvalidatedApproval[];
   readonly required: number;
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
@@ -79,10 +79,10 @@ export function planData(view: PlanView): PlanData {
     startsAt: view.plan.startsAt === undefined ? null : isoTime(view.plan.startsAt),
     recommended: view.recommended,
     alternatives: view.alternatives.map(({ strategy, possible, why }) => ({ strategy, possible, why })),
-    steps: view.compiled.map(({ id, member, text: words }) => ({
+    steps: view.compiled.map(({ id, member, text: planText }) => ({
       id,
       member,
-      text: words,
+      text: planText,
       effect: effects.get(`${id}@${member}`) ?? 'once',
     })),
     starts: view.plan.starts,
@@ -92,17 +92,17 @@ export function planData(view: PlanView): PlanData {
 /** What one has to know to decide, on one screen of a phone; the rest is in `planDetailMessage`. */
 export function planMessage(view: PlanView): Message {
   const { plan, run } = view;
-  const title = titleOf(view);
+  const title = formatTitle(view);
   return message(
     title,
-    takesGlass(plan) ? 'danger' : run === null ? 'info' : 'warning',
+    requiresBreakGlass(plan) ? 'danger' : run === null ? 'info' : 'warning',
     [
       heading(title),
-      ...loudWords(plan),
+      ...criticalWarningBlocks(plan),
       ...approvalBlocks(view),
-      ...(run === null ? [] : [text(askedWords(view.requestedBy, view.reason))]),
-      fields([...startFields(plan), ...briefOf(plan, view.upgrade)]),
-      ...(run === null ? [nextCommand(askedFor(plan))] : [note(`${run} · ${plan.strategy}`)]),
+      ...(run === null ? [] : [text(formatRequester(view.requestedBy, view.reason))]),
+      fields([...startFields(plan), ...summarizePlan(plan, view.upgrade)]),
+      ...(run === null ? [nextCommand(buildRequestCommand(plan))] : [note(`${run} · ${plan.strategy}`)]),
     ],
     view.actions,
   );
@@ -111,42 +111,42 @@ export function planMessage(view: PlanView): Message {
 /** All of it: every step to the letter, every warning, why no other way was taken. */
 export function planDetailMessage(view: PlanView): Message {
   const { plan } = view;
-  const words = planWords(plan);
-  const title = view.run === null ? PLAN_CARD.dryRunInFull(plan.cluster) : PLAN_CARD.inFull(view.run);
+  const planText = formatPlan(plan);
+  const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
   // Its own button would only say the same again.
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
   const blocks = [
     heading(title),
-    text(strong(plan.strategy), `: ${strategyWords(plan.strategy)}.${view.recommended ? ' Recommended.' : ''}`),
+    text(strong(plan.strategy), `: ${formatStrategySummary(plan.strategy)}.${view.recommended ? ' Recommended.' : ''}`),
     fields([
-      ['Outage', words.outage],
-      ['Instances', words.instances],
-      [PLAN_CARD.irreversible(), words.irreversible.length === 0 ? 'nothing' : words.irreversible.join(' ')],
-      [PLAN_CARD.rollback(), words.rollback],
+      ['Outage', planText.outage],
+      ['Instances', planText.instances],
+      [PLAN_CARD.irreversible(), planText.irreversible.length === 0 ? 'nothing' : planText.irreversible.join(' ')],
+      [PLAN_CARD.rollback(), planText.rollback],
     ]),
-    ...words.warnings.map((warning) => text(`! ${warning}`)),
+    ...planText.warnings.map((warning) => text(`! ${warning}`)),
     stagesTable(plan),
-    ...statements(plan),
-    ...exactTexts(view.compiled).map(folded),
-    ...(words.around.length === 0 ? [] : [note(PLAN_CARD.around(words.around.join(' ')))]),
-    ...otherWays(view),
+    ...statementBlocks(plan),
+    ...scriptBlocks(view.compiled).map(foldCode),
+    ...(planText.around.length === 0 ? [] : [note(PLAN_CARD.locksAndBackups(planText.around.join(' ')))]),
+    ...alternativeBlocks(view),
     note(PLAN_CARD.digest(view.digest.slice(0, 12))),
   ];
   return message(title, 'neutral', blocks, actions);
 }
 
-function titleOf({ run, plan, approvals }: PlanView): string {
-  return `${plan.cluster}: ${run === null ? PLAN_CARD.notAskedFor() : waitsWords(plan, approvals.length > 0)}`;
+function formatTitle({ run, plan, approvals }: PlanView): string {
+  return `${plan.cluster}: ${run === null ? PLAN_CARD.notAskedFor() : formatApprovalHeadline(plan, approvals.length > 0)}`;
 }
 
 function startFields({ startsAt }: Plan): readonly (readonly [string, string])[] {
-  return startsAt === undefined ? [] : [['Starts', momentWords(startsAt)]];
+  return startsAt === undefined ? [] : [['Starts', formatScheduledTime(startsAt)]];
 }
 
 /** First of all, before anybody reads on. */
-function loudWords({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
+function criticalWarningBlocks({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
   const holders = takesOver.map((holder) =>
-    text(strong(PLAN_CARD.takesOver(holder.installation)), takeOverWords(holder)),
+    text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder)),
   );
   if (!isBreakGlass(strategy)) return holders;
   return [...holders, text(strong(PLAN_CARD.givesUp(givenUp?.member ?? 'a member')), PLAN_CARD.neverRecommended())];
@@ -157,7 +157,7 @@ function stagesTable(plan: Plan): Block {
     ['', 'what', 'where', 'at most'],
     plan.stages.map((stage, index) => [
       String(index + 1),
-      stageTitle(plan, stage),
+      formatStageTitle(plan, stage),
       stage.steps.map((step) => step.member).join(', '),
       `${Math.ceil(Math.max(0, ...stage.steps.map((step) => step.timeoutMs)) / 1000)} s`,
     ]),
@@ -165,7 +165,7 @@ function stagesTable(plan: Plan): Block {
 }
 
 /** The one thing that changes data, in words. */
-function statements(plan: Plan): readonly Block[] {
+function statementBlocks(plan: Plan): readonly Block[] {
   const patches = plan.stages.flatMap((stage) =>
     stage.steps.flatMap(({ call }) => (call.kind === 'write-patch' ? [call.patch] : [])),
   );
@@ -173,12 +173,12 @@ function statements(plan: Plan): readonly Block[] {
     stage.steps.flatMap(({ call }) => (call.kind === 'run-sql' ? call.statements : [])),
   );
   return [...patches.slice(0, 1), ...live].map((patch) =>
-    text(PLAN_CARD.change(), strong(String(patch.target)), guardWords(plan, patch)),
+    text(PLAN_CARD.change(), strong(String(patch.target)), formatPatchConditions(plan, patch)),
   );
 }
 
 /** What each member's shell gets, to the letter; one block for members that get the same. */
-export function exactTexts(compiled: readonly CompiledStep[]): readonly Block[] {
+export function scriptBlocks(compiled: readonly CompiledStep[]): readonly Block[] {
   const groups = new Map<string, { readonly id: string; readonly text: string; readonly members: string[] }>();
   for (const step of compiled) {
     const key = `${step.id}\n${step.text}`;
@@ -189,12 +189,12 @@ export function exactTexts(compiled: readonly CompiledStep[]): readonly Block[] 
   return [...groups.values()].map((group) => code(group.text, `${group.id} on ${listAll(group.members)}, exactly:`));
 }
 
-function folded(block: Block): Block {
+function foldCode(block: Block): Block {
   return block.kind === 'code' ? foldedCode(block.text, block.title ?? '') : block;
 }
 
 /** Who studies a dry run is told why each other way is none; who has to decide, which ones there are. */
-function otherWays({ alternatives, run, plan }: PlanView): readonly Block[] {
+function alternativeBlocks({ alternatives, run, plan }: PlanView): readonly Block[] {
   if (alternatives.length === 0) return [];
   if (run === null) {
     return [
@@ -204,14 +204,14 @@ function otherWays({ alternatives, run, plan }: PlanView): readonly Block[] {
       ),
     ];
   }
-  const none = alternatives.filter(({ possible }) => !possible).map(({ strategy }) => strategy);
+  const unavailable = alternatives.filter(({ possible }) => !possible).map(({ strategy }) => strategy);
   return [
     ...alternatives
       .filter(({ possible }) => possible)
       .map(({ strategy, why }) => text('Another way: ', strong(strategy), `. ${why}`)),
-    ...(none.length === 0
+    ...(unavailable.length === 0
       ? []
-      : [note(PLAN_CARD.notPossible(none.join(', ')), mono(`/lxd recover ${plan.cluster} --dry-run`))]),
+      : [note(PLAN_CARD.notPossible(unavailable.join(', ')), mono(`/lxd recover ${plan.cluster} --dry-run`))]),
   ];
 }
 
@@ -220,43 +220,43 @@ export function approvalBlocks(view: PlanView): readonly Block[] {
   if (view.expiresAt === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
   const left = Math.max(1, view.required - given.length);
-  const needs = needsWords(view.plan, left);
+  const needs = formatApprovalsNeeded(view.plan, left);
   const soFar = given.length === 0 ? '' : `Approved by ${listAll(given.map((record) => record.describedAs))}. `;
   const lapsed = view.lapsed ?? [];
   return [
     text(
       soFar,
       needs,
-      ...whoMay(view),
-      `, until ${clockTime(view.expiresAt, view.now)} (${minutesLeft(view.expiresAt - view.now)}).`,
+      ...approverParts(view),
+      `, until ${clockTime(view.expiresAt, view.now)} (${formatMinutesLeft(view.expiresAt - view.now)}).`,
     ),
-    ...(lapsed.length === 0 ? [] : [text(lapsedWords(lapsed.map(({ says }) => says)))]),
+    ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
   ];
 }
 
 /** Somebody has to hurry: as of when the card was written. */
-function minutesLeft(ms: number): string {
-  return describeDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
+function formatMinutesLeft(ms: number): string {
+  return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 }
 
 /** Names on a card; a longer list is told by its number. */
-const MOST_APPROVERS = 3;
+const MAX_APPROVERS = 3;
 
-function whoMay({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
+function approverParts({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
   if (approvers.length === 0) {
-    return [nobodyMayWords(plan)];
+    return [formatNoApprovers(plan)];
   }
-  return [...people(approvers, MOST_APPROVERS, 'or'), ...(allowRequester ? [] : [`, not by ${requestedBy}`])];
+  return [...people(approvers, MAX_APPROVERS, 'or'), ...(allowRequester ? [] : [`, not by ${requestedBy}`])];
 }
 
 /** What asks for this very plan: without its target the same strategy may lead the other way. */
-function askedFor({ cluster, strategy, to, undoes, instancesPolicy, startsAt, takesOver }: Plan): string {
+function buildRequestCommand({ cluster, strategy, to, undoes, instancesPolicy, startsAt, takesOver }: Plan): string {
   return [
     strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`,
     ...(to === undefined ? [] : [`--to ${to}`]),
     ...(undoes === undefined ? [] : [`--of ${undoes.run}`]),
     ...(instancesPolicy === 'keep' ? [] : [`--instances ${instancesPolicy}`]),
-    ...(startsAt === undefined ? [] : [`--at "${momentWords(startsAt)}"`]),
+    ...(startsAt === undefined ? [] : [`--at "${formatScheduledTime(startsAt)}"`]),
     ...(takesOver === undefined ? [] : ['--take-over']),
   ].join(' ');
 }

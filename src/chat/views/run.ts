@@ -4,16 +4,16 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
-import { momentWords, describeDuration } from '../../messages/spans.ts';
-import { takesGlass } from '../../domain/plan/plan.ts';
-import { isAppointed, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
-import { followUpWords } from '../../messages/plans/index.ts';
-import { stageTitle } from '../../messages/plans/stages.ts';
-import { cardWords } from '../../messages/runs/run.ts';
-import { stepWords } from '../../messages/runs/step.ts';
-import { backupBlocks, backupsOf } from './backups.ts';
-import { fitting } from '../budget.ts';
-import { sentencesOf } from '../../messages/grammar.ts';
+import { formatScheduledTime, formatDuration } from '../../messages/spans.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
+import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
+import { formatStageTitle } from '../../messages/plans/stages.ts';
+import { formatRunEventsForCard } from '../../messages/runs/run.ts';
+import { formatStepNote } from '../../messages/runs/step.ts';
+import { backupBlocks, listBackups } from './backups.ts';
+import { takeFitting } from '../budget.ts';
+import { splitSentences } from '../../messages/grammar.ts';
 import {
   code,
   fields,
@@ -24,32 +24,32 @@ import {
   strong,
   table,
   text,
-  phraseParts,
+  richTextParts,
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { exactTexts } from './plan.ts';
+import { scriptBlocks } from './plan.ts';
 import {
-  againCommand,
-  describeSoFar,
+  buildReplanCommand,
+  formatElapsed,
   isoTime,
   shortTime,
-  standsWords,
-  STEP_SIGN,
+  formatRunState,
+  STEP_LABELS,
 } from '../../messages/cards/values.ts';
-import { recordsOfStage, leastOf } from '../../domain/run/progress.ts';
+import { listStageRecords, getWorstStepState } from '../../domain/run/progress.ts';
 import {
-  headOf,
-  gapWords,
-  whereOf,
-  decidedBy,
-  tookOf,
-  countsOf,
-  runsTitle,
+  formatRunHeadline,
+  formatMeasuredDowntime,
+  formatStageMembers,
+  formatRunDecision,
+  formatRunDuration,
+  formatRecordedCountChange,
+  formatRunsTitle,
   RUN_CARD,
 } from '../../messages/cards/run.ts';
-import { phraseText, startOf } from '../../domain/common/rich-text.ts';
-import { strategyWords } from '../../messages/strategies.ts';
+import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
+import { formatStrategySummary } from '../../messages/strategies.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 
 export function runData(run: Run): RunData {
@@ -67,7 +67,7 @@ export function runData(run: Run): RunData {
 export function runDetailData(run: Run, prunedAt: number | null = null): RunData {
   return {
     ...runData(run),
-    backups: backupsOf(run, prunedAt),
+    backups: listBackups(run, prunedAt),
     outputs: run.steps.map(({ id, member, output }) => ({ id, member, text: output })),
   };
 }
@@ -94,77 +94,77 @@ export interface RunView {
 
 /** The card: where it stands, what is needed of whom. Everything else is in `runDetailMessage`. */
 export function runMessage({ run, now, actions }: RunView): Message {
-  const title = `${run.cluster}: ${headOf(run)}`;
-  return message(title, toneOfRun(run), [heading(title), ...progressBlocks(run, now), runNote(run)], actions);
+  const title = `${run.cluster}: ${formatRunHeadline(run)}`;
+  return message(title, getRunTone(run), [heading(title), ...progressBlocks(run, now), footerNote(run)], actions);
 }
 
 /** Its progress, outcome or question, for its own card and for that of its incident. */
-export function progressBlocks(run: Run, now: number, lines: number = MOST_EXPLANATION): readonly Block[] {
+export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
   return [
-    ...barBlocks(run, now),
-    ...appointmentBlocks(run),
-    ...explanationBlocks(run, isSplit(run) ? Math.max(lines, SPLIT_EXPLANATION) : lines),
-    ...givenUpBlocks(run),
+    ...progressBarBlocks(run, now),
+    ...scheduleBlocks(run),
+    ...explanationBlocks(run, isPartialUpgrade(run) ? Math.max(lines, PARTIAL_UPGRADE_EXPLANATION_LINES) : lines),
+    ...excludedMemberBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
   ];
 }
 
 /** Lines that an explanation may take on a card. */
-const MOST_EXPLANATION = 5;
+const MAX_EXPLANATION_LINES = 5;
 /** After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline. */
-const SPLIT_EXPLANATION = 8;
+const PARTIAL_UPGRADE_EXPLANATION_LINES = 8;
 
-function isSplit({ explanation }: Run): boolean {
-  return explanation?.some((says) => says.code === 'upgrade-split' && says.hasEnded === true) === true;
+function isPartialUpgrade({ explanation }: Run): boolean {
+  return explanation?.some((event) => event.code === 'upgrade-split' && event.hasEnded === true) === true;
 }
 
-function appointmentBlocks(run: Run): readonly Block[] {
-  if (!isAppointed(run)) return [];
-  return [text(RUN_CARD.appointed(decidedBy(run, '')))];
+function scheduleBlocks(run: Run): readonly Block[] {
+  if (!isScheduled(run)) return [];
+  return [text(RUN_CARD.appointed(formatRunDecision(run, '')))];
 }
 
 const BAR_CELLS = 10;
 
-function barBlocks(run: Run, now: number): readonly Block[] {
+function progressBarBlocks(run: Run, now: number): readonly Block[] {
   if (run.state !== 'running' && run.state !== 'paused') return [];
   const done = run.steps.filter(({ state }) => state === 'done').length;
   const cells = Math.floor((done / Math.max(1, run.steps.length)) * BAR_CELLS);
   const bar = `${'▓'.repeat(cells)}${'░'.repeat(BAR_CELLS - cells)}`;
-  const decided = decidedBy(run, ' · ');
-  return [text(`${bar}  `, ...soFarOf(run, now), ...(decided === '' ? [] : [decided]))];
+  const decided = formatRunDecision(run, ' · ');
+  return [text(`${bar}  `, ...elapsedParts(run, now), ...(decided === '' ? [] : [decided]))];
 }
 
-function soFarOf({ startedAt, state }: Run, now: number): readonly Part[] {
+function elapsedParts({ startedAt, state }: Run, now: number): readonly Part[] {
   if (startedAt === null) return [];
-  const soFar = describeSoFar(now - startedAt);
-  return state === 'running' ? [{ kind: 'plain', text: soFar, since: startedAt }] : [soFar];
+  const elapsed = formatElapsed(now - startedAt);
+  return state === 'running' ? [{ kind: 'plain', text: elapsed, since: startedAt }] : [elapsed];
 }
 
 /** What came of it, who decided, how long it took. */
 function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
-  const took = tookOf(run, now);
+  const took = formatRunDuration(run, now);
   const parts = [
-    countsOf(run),
-    run.approvals.length === 0 ? null : `${decidedBy(run, '')}.`,
+    formatRecordedCountChange(run),
+    run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
     took === null ? null : `It ran ${took}.`,
-    gapWords(run),
+    formatMeasuredDowntime(run),
     run.state === 'succeeded' && run.plan.instancesStopped === 0 ? RUN_CARD.untouched() : null,
   ].filter((part) => part !== null);
   return parts.length === 0 ? [] : [text(parts.join(' '))];
 }
 
-function runNote(run: Run): Block {
+function footerNote(run: Run): Block {
   return note(RUN_CARD.footnote(run.id, run.strategy, run.requesterDescribedAs));
 }
 
 /** How it stands, in short: its card says the rest. */
 export function runLineMessage(run: Run): Message {
   const took =
-    run.startedAt === null || run.endedAt === null ? '' : ` after ${describeDuration(run.endedAt - run.startedAt)}`;
-  const title = `${run.id} on ${run.cluster}: ${standsWords(run)}${took}`;
-  return message(title, toneOfRun(run), [
+    run.startedAt === null || run.endedAt === null ? '' : ` after ${formatDuration(run.endedAt - run.startedAt)}`;
+  const title = `${run.id} on ${run.cluster}: ${formatRunState(run)}${took}`;
+  return message(title, getRunTone(run), [
     heading(title),
     ...explanationBlocks(run),
     nextCommand(...commandsAfterRun(run)),
@@ -173,27 +173,27 @@ export function runLineMessage(run: Run): Message {
 
 /** All that is known of it: each step with its member, what it said, which copies it left. */
 export function runDetailMessage(run: Run, now: number, prunedAt: number | null = null): Message {
-  const title = `${run.id} on ${run.cluster}: ${standsWords(run)}`;
+  const title = `${run.id} on ${run.cluster}: ${formatRunState(run)}`;
   const outputs = run.steps.flatMap((step) =>
     step.output === null || step.output.trim() === '' ? [] : [code(step.output, RUN_CARD.output(step.id, step.member))],
   );
   const notes = run.steps.flatMap((step) =>
-    step.note === null ? [] : [note(`${step.id} on ${step.member}: ${stepWords(step.note)}`)],
+    step.note === null ? [] : [note(`${step.id} on ${step.member}: ${formatStepNote(step.note)}`)],
   );
-  return message(title, toneOfRun(run), [
+  return message(title, getRunTone(run), [
     heading(title),
-    text(`${run.strategy}: ${strategyWords(run.strategy)}.`),
+    text(`${run.strategy}: ${formatStrategySummary(run.strategy)}.`),
     ...explanationBlocks(run),
-    ...givenUpBlocks(run),
+    ...excludedMemberBlocks(run),
     ...abortBlocks(run),
     stepsTable(run),
     fields([
       [RUN_CARD.askedBy(), run.requesterDescribedAs],
-      ['Decided', run.approvals.length === 0 ? null : decidedBy(run, '')],
-      ['Took', tookOf(run, now)],
-      ['Recorded counts', countsOf(run)],
+      ['Decided', run.approvals.length === 0 ? null : formatRunDecision(run, '')],
+      ['Took', formatRunDuration(run, now)],
+      ['Recorded counts', formatRecordedCountChange(run)],
     ]),
-    ...backupBlocks(backupsOf(run, prunedAt), now),
+    ...backupBlocks(listBackups(run, prunedAt), now),
     ...notes,
     ...outputs,
     nextCommand(...commandsAfterRun(run)),
@@ -206,7 +206,7 @@ export function runTextMessage(run: Run): Message {
   return message(title, 'neutral', [
     heading(title),
     text(RUN_CARD.digest(run.digest)),
-    ...exactTexts(run.compiled),
+    ...scriptBlocks(run.compiled),
     nextCommand(...commandsAfterRun(run)),
   ]);
 }
@@ -214,7 +214,7 @@ export function runTextMessage(run: Run): Message {
 export function runsMessage(runs: readonly Run[]): Message {
   if (runs.length === 0)
     return message(RUN_CARD.noneTitle(), 'neutral', [text(RUN_CARD.none()), nextCommand('status')]);
-  const title = runsTitle(runs.length);
+  const title = formatRunsTitle(runs.length);
   return message(title, 'neutral', [
     heading(title),
     table(
@@ -223,7 +223,7 @@ export function runsMessage(runs: readonly Run[]): Message {
         run.id,
         run.cluster,
         run.strategy,
-        isAppointed(run) ? `for ${momentWords(run.plan.startsAt ?? 0)}` : run.state,
+        isScheduled(run) ? `for ${formatScheduledTime(run.plan.startsAt ?? 0)}` : run.state,
         shortTime(run.createdAt),
         run.requesterDescribedAs,
       ]),
@@ -254,33 +254,33 @@ function commandsAfterRun(run: Run): readonly string[] {
     case 'expired':
     case 'superseded':
     case 'stale':
-      return [againCommand(run)];
+      return [buildReplanCommand(run)];
     default:
       return assertNever(run.state);
   }
 }
 
 function approveCommand(run: Run): string {
-  return `approve ${run.id}${takesGlass(run.plan) ? ' --break-glass "reason"' : ''}`;
+  return `approve ${run.id}${requiresBreakGlass(run.plan) ? ' --break-glass "reason"' : ''}`;
 }
 
 function commandsToContinue(run: Run): readonly string[] {
   if (findApprovalRequest(run) !== undefined) return [approveCommand(run)];
-  return run.explanation?.some((says) => says.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
+  return run.explanation?.some((event) => event.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
 }
 
 /** Break-glass stays loud: also a good end leaves a member to see to. */
-export function toneOfRun(run: Run): Tone {
-  const tone = toneOfState(run.state);
-  if (!takesGlass(run.plan)) return tone;
+export function getRunTone(run: Run): Tone {
+  const tone = getStateTone(run.state);
+  if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
 
-function givenUpBlocks({ plan }: Run): readonly Block[] {
-  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.stillToDo()), followUpWords(plan.givenUp))];
+function excludedMemberBlocks({ plan }: Run): readonly Block[] {
+  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.stillToDo()), formatExcludedFollowUp(plan.givenUp))];
 }
 
-function toneOfState(state: RunState): Tone {
+function getStateTone(state: RunState): Tone {
   switch (state) {
     case 'succeeded':
       return 'good';
@@ -309,11 +309,11 @@ function toneOfState(state: RunState): Tone {
 /** What happened comes before the way; what to do next has a place of its own. On a card as much of it as fits. */
 function explanationBlocks({ explanation }: Run, lines: number = Infinity): readonly Block[] {
   // The reason of a rejection stands with who rejected.
-  const told = cardWords((explanation ?? []).filter((one) => one.code !== 'reason'));
-  const sentences = sentencesOf(phraseText(told));
-  const shown = fitting(sentences, lines);
-  const words = shown.length === sentences.length ? told : startOf(told, shown.join(' ').length);
-  return shown.length === 0 ? [] : [text(...phraseParts(words))];
+  const fullText = formatRunEventsForCard((explanation ?? []).filter((one) => one.code !== 'reason'));
+  const sentences = splitSentences(richTextToString(fullText));
+  const shown = takeFitting(sentences, lines);
+  const shownText = shown.length === sentences.length ? fullText : truncateRichText(fullText, shown.join(' ').length);
+  return shown.length === 0 ? [] : [text(...richTextParts(shownText))];
 }
 
 /** As many rows as stages, however many members: the sign is that of the least finished. */
@@ -321,8 +321,12 @@ function stepsTable(run: Run): Block {
   return table(
     ['', 'step', 'where'],
     run.plan.stages.map((stage, index) => {
-      const steps = recordsOfStage(run, stage);
-      return [STEP_SIGN[leastOf(steps)].slice(0, 1), `${index + 1}. ${stageTitle(run.plan, stage)}`, whereOf(steps)];
+      const steps = listStageRecords(run, stage);
+      return [
+        STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
+        `${index + 1}. ${formatStageTitle(run.plan, stage)}`,
+        formatStageMembers(steps),
+      ];
     }),
   );
 }

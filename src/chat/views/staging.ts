@@ -1,6 +1,6 @@
 /** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { Staging } from '../../domain/observation/staging.ts';
+import type { StagingStatus } from '../../domain/observation/staging.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { listAll, plural } from '../../messages/grammar.ts';
@@ -10,19 +10,19 @@ import type { UpgradePreviewData } from '../../domain/json-output.ts';
 export interface StagingView {
   readonly cluster: string;
   /** `LXD 5.21.7`, `revision 32455` */
-  readonly what: string;
-  readonly progress: ReadonlyMap<MemberName, Staging>;
+  readonly target: string;
+  readonly progress: ReadonlyMap<MemberName, StagingStatus>;
 }
 
-const CELLS = 10;
+const BAR_CELLS = 10;
 const MB = 1_000_000;
 
-export function stagingMessage({ cluster, what, progress }: StagingView, actions: readonly Action[] = []): Message {
+export function stagingMessage({ cluster, target, progress }: StagingView, actions: readonly Action[] = []): Message {
   const all = [...progress.values()];
   const ready = all.filter(({ kind }) => kind === 'ready').length;
-  const title = STAGING_CARD.title(cluster, what, ready, all.length);
-  const share = all.reduce((sum, each) => sum + shareOf(each), 0) / Math.max(1, all.length);
-  const cells = Math.floor(share * CELLS);
+  const title = STAGING_CARD.title(cluster, target, ready, all.length);
+  const share = all.reduce((sum, each) => sum + getProgress(each), 0) / Math.max(1, all.length);
+  const cells = Math.floor(share * BAR_CELLS);
   const loading = all.filter((each) => each.kind === 'under-way');
   const bytes = loading.reduce((sum, each) => sum + each.bytes, 0);
   const of = loading.reduce((sum, each) => sum + each.of, 0);
@@ -30,31 +30,35 @@ export function stagingMessage({ cluster, what, progress }: StagingView, actions
   return message(
     title,
     'info',
-    [heading(title), text(`${'▓'.repeat(cells)}${'░'.repeat(CELLS - cells)}${size}`), note(STAGING_CARD.harmless())],
+    [
+      heading(title),
+      text(`${'▓'.repeat(cells)}${'░'.repeat(BAR_CELLS - cells)}${size}`),
+      note(STAGING_CARD.harmless()),
+    ],
     actions,
   );
 }
 
-function shareOf(staging: Staging): number {
+function getProgress(staging: StagingStatus): number {
   if (staging.kind !== 'under-way') return 1;
   return staging.of === 0 ? 0 : Math.min(0.95, staging.bytes / staging.of);
 }
 
 /** What that card says once it is over and the plan stands elsewhere. */
-export function stagedMessage({ cluster, what, progress }: StagingView): Message {
-  const words = STAGING_CARD.ready(cluster, what, plural(progress.size, 'member'));
-  return message(words, 'neutral', []);
+export function stagedMessage({ cluster, target, progress }: StagingView): Message {
+  const summary = STAGING_CARD.ready(cluster, target, plural(progress.size, 'member'));
+  return message(summary, 'neutral', []);
 }
 
 /** After a Lockstep that ended in the middle of it, or could not go on. */
-export function brokenOffMessage(cluster: string): Message {
-  const words = STAGING_CARD.brokenOff(cluster);
-  return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
+export function stagingInterruptedMessage(cluster: string): Message {
+  const summary = STAGING_CARD.brokenOff(cluster);
+  return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
 }
 
 export function abortedMessage(cluster: string, by: string): Message {
-  const words = STAGING_CARD.aborted(cluster, by);
-  return message(words, 'warning', [text(words), nextCommand(`upgrade ${cluster}`)]);
+  const summary = STAGING_CARD.aborted(cluster, by);
+  return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
 }
 
 /** `line`: the command that starts it. */

@@ -5,19 +5,19 @@
 import type { StatusData } from '../../domain/json-output.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { releaseOf } from '../../domain/observation/release.ts';
-import { plainTitleOf, titleOf } from '../../messages/findings/index.ts';
-import { fitting, linesOf, PHONE_WIDTH } from '../budget.ts';
-import { shortened, plural } from '../../messages/grammar.ts';
-import { heading, message, note, phraseParts, table, text } from '../build.ts';
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
+import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
+import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
+import { truncateSentences, plural } from '../../messages/grammar.ts';
+import { heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { describeDuration } from '../../messages/spans.ts';
-import { headlineOf, standingsOf } from '../../messages/cards/headline.ts';
+import { formatDuration } from '../../messages/spans.ts';
+import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
 import { memberRows } from './members.ts';
-import { STATUS_CARD, askingWords, type ProbeAttempt } from '../../messages/cards/status.ts';
+import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
 import type { StartedRun } from '../../domain/message-params/acts.ts';
-import { startedRunWords } from '../../messages/acts.ts';
+import { formatStartedRun } from '../../messages/acts.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -37,7 +37,7 @@ export function statusData(cluster: string, diagnosis: Diagnosis): StatusData {
     cluster,
     findings: diagnosis.findings.map((finding) => {
       const { kind, severity, members } = finding;
-      return { kind, severity, members, title: titleOf(finding) };
+      return { kind, severity, members, title: formatFindingTitle(finding) };
     }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
@@ -61,114 +61,114 @@ function memberData(member: MemberAssessment): StatusData['members'][number] {
 
 export function statusMessage(view: StatusView): Message {
   const { cluster, diagnosis, actions, run = null } = view;
-  const title = `${cluster}: ${headOf(diagnosis)}`;
-  const story = storyOf(diagnosis);
+  const title = `${cluster}: ${formatHeadline(diagnosis)}`;
+  const findingList = selectFindings(diagnosis);
   return message(
     title,
-    toneOf(diagnosis),
+    getDiagnosisTone(diagnosis),
     [
       heading(title),
-      ...story.shown.map((each) => text(each)),
-      ...rowsOf(diagnosis),
-      ...(run === null ? [] : [text(...phraseParts(startedRunWords(run)))]),
-      readNote(view, story),
+      ...findingList.shown.map((each) => text(each)),
+      ...memberTableBlocks(diagnosis),
+      ...(run === null ? [] : [text(...richTextParts(formatStartedRun(run)))]),
+      footerNote(view, findingList),
     ],
     actions,
   );
 }
 
 /** While members are being asked: one line, and no data, since nothing is known yet. */
-export function askingMessage(
+export function probingMessage(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
   retry: ProbeAttempt | null = null,
 ): Message {
-  return message(askingWords(cluster, members, retry), 'neutral', []);
+  return message(formatProbeProgress(cluster, members, retry), 'neutral', []);
 }
 
 /** What such a card says once the answer stands elsewhere. */
-export function askedMessage(cluster: string): Message {
+export function probeFinishedMessage(cluster: string): Message {
   return message(STATUS_CARD.asked(cluster), 'neutral', []);
 }
 
 /** The finding that the first line tells in its own words: where every member serves, and it is short enough. */
-function findingInHead({ findings: [worst] }: Diagnosis): Finding | null {
+function findHeadlineFinding({ findings: [worst] }: Diagnosis): Finding | null {
   if (worst === undefined || worst.severity === 'info') return null;
-  return linesOf(plainTitleOf(worst)) <= MOST_TITLE_LINES ? worst : null;
+  return countPhoneLines(formatPlainFindingTitle(worst)) <= MAX_HEADLINE_LINES ? worst : null;
 }
 
-function headOf(diagnosis: Diagnosis): string {
-  const down = headlineOf(standingsOf(diagnosis));
+function formatHeadline(diagnosis: Diagnosis): string {
+  const down = formatOutageHeadline(listMemberStates(diagnosis));
   if (down !== null) return down;
-  const told = findingInHead(diagnosis);
-  if (told !== null) return plainTitleOf(told);
-  return toneOf(diagnosis) === 'good' ? 'in step' : STATUS_CARD.needsAttention();
+  const finding = findHeadlineFinding(diagnosis);
+  if (finding !== null) return formatPlainFindingTitle(finding);
+  return getDiagnosisTone(diagnosis) === 'good' ? 'in step' : STATUS_CARD.needsAttention();
 }
 
-export function toneOf(diagnosis: Diagnosis): Tone {
+export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
   const worst = diagnosis.findings[0]?.severity ?? 'info';
   return worst === 'critical' ? 'danger' : worst === 'warning' ? 'warning' : 'good';
 }
 
 /** Of a title that stands in the first line, and of what is told below it. */
-const MOST_TITLE_LINES = 2;
-const MOST_STORY_LINES = 3;
+const MAX_HEADLINE_LINES = 2;
+const MAX_FINDING_LINES = 3;
 
-interface Story {
+interface FindingList {
   readonly shown: readonly string[];
   /** Findings that it leaves out. */
   readonly more: number;
 }
 
 /** The worst finding in its own words, and as many of the others as fit; without what the first line says. */
-function storyOf(diagnosis: Diagnosis): Story {
-  const isDown = headlineOf(standingsOf(diagnosis)) !== null;
-  const inHead = isDown ? null : findingInHead(diagnosis);
+function selectFindings(diagnosis: Diagnosis): FindingList {
+  const isDown = formatOutageHeadline(listMemberStates(diagnosis)) !== null;
+  const inHeadline = isDown ? null : findHeadlineFinding(diagnosis);
   const titles = diagnosis.findings
-    .filter((finding) => finding !== inHead && !(isDown && finding.kind === 'member-unreachable'))
-    .map((finding) => shortened(plainTitleOf(finding), MOST_STORY_LINES * (PHONE_WIDTH - 3)));
-  const shown = fitting(titles, MOST_STORY_LINES);
+    .filter((finding) => finding !== inHeadline && !(isDown && finding.kind === 'member-unreachable'))
+    .map((finding) => truncateSentences(formatPlainFindingTitle(finding), MAX_FINDING_LINES * (PHONE_WIDTH - 3)));
+  const shown = takeFitting(titles, MAX_FINDING_LINES);
   return { shown, more: titles.length - shown.length };
 }
 
 /** Members that all serve what is recorded for them need no row each. */
-function rowsOf({ members }: Diagnosis): readonly Block[] {
+function memberTableBlocks({ members }: Diagnosis): readonly Block[] {
   const rows = memberRows(members);
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
 /** What is the same on all of them, and how fresh it is. */
-function readNote({ description, diagnosis, at, tookMs }: StatusView, { more }: Story): Block {
-  const isWell = toneOf(diagnosis) === 'good';
+function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }: FindingList): Block {
+  const isHealthy = getDiagnosisTone(diagnosis) === 'good';
   const parts = [
     more === 0 ? null : plural(more, 'more finding'),
-    sameBuild(diagnosis),
-    runningInstances(diagnosis),
-    `read ${clockTime(at, at)} in ${describeDuration(tookMs)}, ${sourceOf(diagnosis, at)}`,
-    isWell ? description : null,
+    formatCommonBuild(diagnosis),
+    formatRunningInstances(diagnosis),
+    `read ${clockTime(at, at)} in ${formatDuration(tookMs)}, ${formatDataSource(diagnosis, at)}`,
+    isHealthy ? description : null,
   ];
   return note(parts.filter((part) => part !== null).join(' · '));
 }
 
-function sameBuild({ members }: Diagnosis): string | null {
+function formatCommonBuild({ members }: Diagnosis): string | null {
   const answered = members.filter(({ reachable }) => reachable);
   const builds = new Set(
-    answered.map(({ version, revision }) => `${releaseOf(version ?? '') ?? '?'} rev ${revision ?? '?'}`),
+    answered.map(({ version, revision }) => `${parseReleaseVersion(version ?? '') ?? '?'} rev ${revision ?? '?'}`),
   );
   const [only] = builds;
   return builds.size === 1 && only !== undefined ? only : null;
 }
 
-function runningInstances({ members }: Diagnosis): string | null {
-  const known = members.flatMap(({ instances }) => (instances === null ? [] : [instances]));
-  const total = known.reduce((sum, each) => sum + each, 0);
-  if (known.length === 0 || (total === 0 && known.length < members.length)) return null;
-  return `${known.length < members.length ? 'at least ' : ''}${plural(total, 'instance')}`;
+function formatRunningInstances({ members }: Diagnosis): string | null {
+  const counts = members.flatMap(({ instances }) => (instances === null ? [] : [instances]));
+  const total = counts.reduce((sum, each) => sum + each, 0);
+  if (counts.length === 0 || (total === 0 && counts.length < members.length)) return null;
+  return `${counts.length < members.length ? 'at least ' : ''}${plural(total, 'instance')}`;
 }
 
-function sourceOf({ rows }: Diagnosis, at: number): string {
+function formatDataSource({ rows }: Diagnosis, at: number): string {
   if (rows === null) return STATUS_CARD.noRecords();
   if (rows.source === 'live') return `live through ${rows.member}`;
-  return STATUS_CARD.recordsFromDisk(rows.member, describeDuration(Math.max(0, at - rows.at)));
+  return STATUS_CARD.recordsFromDisk(rows.member, formatDuration(Math.max(0, at - rows.at)));
 }

@@ -1,30 +1,30 @@
 /** The timeline as a card, and one entry as a line in a run's thread. */
 import type { TimelineData } from '../../domain/json-output.ts';
-import { saysOf } from '../../domain/timeline/older-texts.ts';
+import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { entryWords } from '../../messages/runs/run.ts';
-import { entryNumbersWords } from '../../messages/entries.ts';
-import { shortened, plural } from '../../messages/grammar.ts';
+import { formatTimelineEntry } from '../../messages/runs/run.ts';
+import { formatEntryNumbers } from '../../messages/entries.ts';
+import { truncateSentences, plural } from '../../messages/grammar.ts';
 import {
   code,
   heading,
   message,
   mono,
   nextCommand,
-  nextWords,
+  nextStepBlock,
   note,
   strong,
   table,
   text,
   time,
-  phraseParts,
+  richTextParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { describeDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/spans.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
-import { joined, phraseText } from '../../domain/common/rich-text.ts';
+import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
   return {
@@ -76,9 +76,9 @@ export function timelineMessage(view: TimelineView): Message {
   const shown = ordered.filter(({ entry }) => !isRoutine(entry));
   return message(title, 'neutral', [
     heading(title),
-    ...pictureOf(view),
+    ...chartBlocks(view),
     ...(view.omitted > 0 ? [note(TIMELINE_CARD.omitted(view.omitted))] : []),
-    table(['', 'when', 'after', 'who', 'what'], rowsOf(shown)),
+    table(['', 'when', 'after', 'who', 'what'], buildRows(shown)),
     ...durationNote(ordered),
     ...routineNote(view.entries.length - shown.length),
     note(TIMELINE_CARD.endsAt(last.sequence, last.hash.slice(0, 12))),
@@ -86,7 +86,7 @@ export function timelineMessage(view: TimelineView): Message {
   ]);
 }
 
-function pictureOf({ about, picture = null }: TimelineView): readonly Block[] {
+function chartBlocks({ about, picture = null }: TimelineView): readonly Block[] {
   return picture === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file: picture }];
 }
 
@@ -102,20 +102,20 @@ export interface FileView {
   readonly range: { readonly from: number; readonly to: number } | null;
   /** Of the whole chain. */
   readonly head: { readonly sequence: number; readonly hash: string } | null;
-  readonly isPicture: boolean;
+  readonly isImage: boolean;
   readonly next: string;
 }
 
 export function fileMessage(view: FileView): Message {
-  const { about, format, file, bytes, entries, all, range, head, isPicture, next } = view;
+  const { about, format, file, bytes, entries, all, range, head, isImage, next } = view;
   const title = TIMELINE_CARD.exported(about, format, plural(entries, 'entry', 'entries'));
-  const span = range === null ? [] : [text('From ', time(range.from), ' to ', time(range.to), '.')];
+  const period = range === null ? [] : [text('From ', time(range.from), ' to ', time(range.to), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
   const chain = head === null ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [
     heading(title),
-    ...(isPicture ? [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file } as const] : []),
-    ...span,
+    ...(isImage ? [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file } as const] : []),
+    ...period,
     text(mono(file), `, ${size}.`),
     ...(entries < all ? [text(TIMELINE_CARD.newest(entries, all))] : []),
     ...chain,
@@ -133,25 +133,25 @@ interface Group {
 }
 
 /** What one look saw of several members, or of several findings, is one row. */
-function groupsOf(ordered: readonly OrderedEntry[]): readonly Group[] {
+function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
   const groups: OrderedEntry[][] = [];
   for (const each of ordered) {
     const group = groups.at(-1);
     const before = group?.at(-1)?.entry;
-    if (group !== undefined && before !== undefined && isOneLook(before, each)) group.push(each);
+    if (group !== undefined && before !== undefined && isSameProbe(before, each)) group.push(each);
     else groups.push([each]);
   }
   return groups.map((entries) => ({ entries }));
 }
 
-function isOneLook(before: TimelineEntry, { entry, correctedBy }: OrderedEntry): boolean {
+function isSameProbe(before: TimelineEntry, { entry, correctedBy }: OrderedEntry): boolean {
   const grouped = entry.kind === 'member-state' || entry.kind === 'finding-cleared';
   return grouped && correctedBy.length === 0 && before.kind === entry.kind && before.happenedAt === entry.happenedAt;
 }
 
-function rowsOf(ordered: readonly OrderedEntry[]): readonly (readonly string[])[] {
+function buildRows(ordered: readonly OrderedEntry[]): readonly (readonly string[])[] {
   let before: number | null = null;
-  return groupsOf(ordered).flatMap(({ entries }) => {
+  return groupEntries(ordered).flatMap(({ entries }) => {
     const [first] = entries;
     if (first === undefined) return [];
     const { entry } = first;
@@ -160,9 +160,9 @@ function rowsOf(ordered: readonly OrderedEntry[]): readonly (readonly string[])[
     const row = [
       numbers,
       shortTime(entry.happenedAt),
-      afterOf(before, entry.happenedAt),
+      formatGap(before, entry.happenedAt),
       entry.actor,
-      wordsOfGroup(entries),
+      formatGroup(entries),
     ];
     before = entry.happenedAt;
     return [row];
@@ -170,31 +170,31 @@ function rowsOf(ordered: readonly OrderedEntry[]): readonly (readonly string[])[
 }
 
 /** Less than a second is no distance that anybody reads. */
-function afterOf(before: number | null, at: number): string {
-  return before === null || at - before < 1000 ? '' : `+${describeDuration(at - before)}`;
+function formatGap(before: number | null, at: number): string {
+  return before === null || at - before < 1000 ? '' : `+${formatDuration(at - before)}`;
 }
 
-function wordsOfGroup(entries: readonly OrderedEntry[]): string {
-  return entries.map((each) => `${cut(wordsOf(each.entry))}${marksOf(each)}`).join(' · ');
+function formatGroup(entries: readonly OrderedEntry[]): string {
+  return entries.map((each) => `${truncateCell(formatEntryText(each.entry))}${formatAnnotations(each)}`).join(' · ');
 }
 
 /** What an explanation says in full stands in the thread, and in every file. */
-const LONGEST_CELL = 240;
+const MAX_CELL_LENGTH = 240;
 
-function cut(words: string): string {
-  return words.length > LONGEST_CELL ? `${words.slice(0, LONGEST_CELL - 1).toWellFormed()}…` : words;
+function truncateCell(content: string): string {
+  return content.length > MAX_CELL_LENGTH ? `${content.slice(0, MAX_CELL_LENGTH - 1).toWellFormed()}…` : content;
 }
 
 /** When it was really known, and what became of it later. */
-function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): string {
-  const marks = [
-    ...(entry.since === undefined ? [] : [TIMELINE_CARD.notSoYet(describeDuration(entry.happenedAt - entry.since))]),
-    ...(entry.includes === undefined ? [] : [TIMELINE_CARD.ledTo(entryNumbersWords(entry.includes))]),
-    ...(lateMs === null ? [] : [`recorded ${describeDuration(lateMs)} later`]),
+function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string {
+  const annotations = [
+    ...(entry.since === undefined ? [] : [TIMELINE_CARD.notSoYet(formatDuration(entry.happenedAt - entry.since))]),
+    ...(entry.includes === undefined ? [] : [TIMELINE_CARD.ledTo(formatEntryNumbers(entry.includes))]),
+    ...(lateMs === null ? [] : [`recorded ${formatDuration(lateMs)} later`]),
     ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
     ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
   ];
-  return marks.length === 0 ? '' : ` (${marks.join('; ')})`;
+  return annotations.length === 0 ? '' : ` (${annotations.join('; ')})`;
 }
 
 /** How long the incident and each run took, where their ends are in the list. */
@@ -204,16 +204,16 @@ function durationNote(ordered: readonly OrderedEntry[]): readonly Block[] {
   const runs = new Set(ordered.flatMap(({ entry }) => (entry.run === null ? [] : [entry.run])));
   const took = [...runs].flatMap((run) => {
     const [from, to] = [at('run-started', run), at('run-ended', run)];
-    return from === undefined || to === undefined ? [] : [`run ${run} took ${describeDuration(to - from)}`];
+    return from === undefined || to === undefined ? [] : [`run ${run} took ${formatDuration(to - from)}`];
   });
   const incidents = new Set(ordered.flatMap(({ entry }) => (entry.incident === null ? [] : [entry.incident])));
-  const [opened, over] = [at('incident-opened', null), at('incident-mitigated', null)];
+  const [opened, mitigatedAt] = [at('incident-opened', null), at('incident-mitigated', null)];
   const whole =
-    incidents.size !== 1 || opened === undefined || over === undefined || over < opened
+    incidents.size !== 1 || opened === undefined || mitigatedAt === undefined || mitigatedAt < opened
       ? []
-      : [TIMELINE_CARD.mitigated([...incidents][0] ?? '', describeDuration(over - opened))];
-  const said = [...whole, ...took];
-  return said.length === 0 ? [] : [note(`${said.join('; ')}.`)];
+      : [TIMELINE_CARD.mitigated([...incidents][0] ?? '', formatDuration(mitigatedAt - opened))];
+  const durations = [...whole, ...took];
+  return durations.length === 0 ? [] : [note(`${durations.join('; ')}.`)];
 }
 
 function routineNote(count: number): readonly Block[] {
@@ -221,12 +221,12 @@ function routineNote(count: number): readonly Block[] {
   return [note(TIMELINE_CARD.stepsHidden(plural(count, 'entry', 'entries')))];
 }
 
-function wordsOf(entry: TimelineEntry): string {
-  return `${entry.text}${quoteOf(entry)}`;
+function formatEntryText(entry: TimelineEntry): string {
+  return `${entry.text}${formatQuote(entry)}`;
 }
 
 /** The message that a note is about. */
-function quoteOf({ author, evidence }: TimelineEntry): string {
+function formatQuote({ author, evidence }: TimelineEntry): string {
   return author === undefined || evidence === null ? '' : ` “${firstLine(evidence)}”`;
 }
 
@@ -237,34 +237,37 @@ function firstLine(evidence: string): string {
 
 /** One line in the thread of a card, which says the rest; the timeline has all of it. */
 export function milestoneMessage(entry: TimelineEntry): Message {
-  const line = shortened(`${phraseText(entryWords(entry).told)}${quoteOf(entry)}`, LONGEST_MILESTONE);
-  return message(line, toneOf(entry), [isLoud(entry) ? text(strong(line)) : text(line)]);
+  const line = truncateSentences(
+    `${richTextToString(formatTimelineEntry(entry).told)}${formatQuote(entry)}`,
+    MAX_MILESTONE_LENGTH,
+  );
+  return message(line, getTone(entry), [isBreakGlassApproval(entry) ? text(strong(line)) : text(line)]);
 }
 
 /** Two lines of a phone, in characters. */
-const LONGEST_MILESTONE = 80;
+const MAX_MILESTONE_LENGTH = 80;
 
 /** Of what has no card: all that is to be said of it, and the next act. */
 export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
-  const { told: first, next } = entryWords(entry);
-  const words = joined([first, quoteOf(entry)]);
-  const told = phraseText(words);
+  const { told: first, next } = formatTimelineEntry(entry);
+  const content = joinRichText([first, formatQuote(entry)]);
+  const plainText = richTextToString(content);
   const blocks = [
-    text(time(entry.happenedAt), '  ', ...(isLoud(entry) ? [strong(told)] : phraseParts(words))),
+    text(time(entry.happenedAt), '  ', ...(isBreakGlassApproval(entry) ? [strong(plainText)] : richTextParts(content))),
     ...(entry.evidence === null || entry.evidence.trim() === '' ? [] : [code(entry.evidence)]),
-    ...(next === null ? [] : [nextWords(next)]),
+    ...(next === null ? [] : [nextStepBlock(next)]),
   ];
-  return message(shortened(told, LONGEST_SUMMARY), toneOf(entry), blocks, actions);
+  return message(truncateSentences(plainText, MAX_SUMMARY_LENGTH), getTone(entry), blocks, actions);
 }
 
 /** In characters; longer words are told by their first sentence where a line has to stand for the whole. */
-const LONGEST_SUMMARY = 140;
+const MAX_SUMMARY_LENGTH = 140;
 
 /** Somebody broke the glass. */
-function isLoud(entry: TimelineEntry): boolean {
-  return saysOf(entry).some((says) => says.code === 'approved' && says.glass !== null);
+function isBreakGlassApproval(entry: TimelineEntry): boolean {
+  return getEntryPayloads(entry).some((payload) => payload.code === 'approved' && payload.glass !== null);
 }
 
-function toneOf(entry: TimelineEntry): Tone {
-  return isLoud(entry) || entry.kind === 'run-paused' ? 'danger' : 'neutral';
+function getTone(entry: TimelineEntry): Tone {
+  return isBreakGlassApproval(entry) || entry.kind === 'run-paused' ? 'danger' : 'neutral';
 }

@@ -2,7 +2,7 @@
 import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { describeDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/spans.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { plural } from '../../messages/grammar.ts';
 import { STATUS_CARD } from '../../messages/cards/status.ts';
@@ -25,54 +25,54 @@ export interface WatchedCluster {
 export function watchData(clusters: readonly WatchedCluster[]): WatchData {
   return {
     kind: 'watch',
-    clusters: clusters.map((each) => ({
-      cluster: each.cluster,
-      on: each.periodMs !== null,
-      everySeconds: each.periodMs === null ? null : each.periodMs / 1000,
-      setBy: each.by,
-      mutedUntil: each.mutedUntil === null ? null : isoTime(each.mutedUntil),
-      lastLookAt: each.lastLookAt === null ? null : isoTime(each.lastLookAt),
-      inTrouble: each.inTrouble,
-      flaps: each.flaps,
-      incident: each.incident,
+    clusters: clusters.map((watched) => ({
+      cluster: watched.cluster,
+      on: watched.periodMs !== null,
+      everySeconds: watched.periodMs === null ? null : watched.periodMs / 1000,
+      setBy: watched.by,
+      mutedUntil: watched.mutedUntil === null ? null : isoTime(watched.mutedUntil),
+      lastLookAt: watched.lastLookAt === null ? null : isoTime(watched.lastLookAt),
+      inTrouble: watched.inTrouble,
+      flaps: watched.flaps,
+      incident: watched.incident,
     })),
   };
 }
 
 /** `words`: what was just changed; null for a list. */
-export function watchMessage(words: string | null, clusters: readonly WatchedCluster[]): Message {
+export function watchMessage(confirmation: string | null, clusters: readonly WatchedCluster[]): Message {
   const on = clusters.filter(({ periodMs }) => periodMs !== null).length;
-  const title = words ?? `${on} of ${plural(clusters.length, 'cluster')} watched`;
-  const trouble = clusters.some(({ inTrouble }) => inTrouble);
-  return message(title, trouble ? 'warning' : 'neutral', [
+  const title = confirmation ?? `${on} of ${plural(clusters.length, 'cluster')} watched`;
+  const isAlerting = clusters.some(({ inTrouble }) => inTrouble);
+  return message(title, isAlerting ? 'warning' : 'neutral', [
     heading(title),
     table(
       ['cluster', 'watched', 'said by', 'last look', 'trouble', 'flaps'],
-      clusters.map((each) => [
-        each.cluster,
-        watchedWords(each),
-        each.by ?? 'configuration',
-        each.lastLookAt === null ? 'never' : shortTime(each.lastLookAt),
-        each.incident ?? (each.inTrouble ? 'yes' : ''),
-        String(each.flaps),
+      clusters.map((watched) => [
+        watched.cluster,
+        formatSchedule(watched),
+        watched.by ?? 'configuration',
+        watched.lastLookAt === null ? 'never' : shortTime(watched.lastLookAt),
+        watched.incident ?? (watched.inTrouble ? 'yes' : ''),
+        String(watched.flaps),
       ]),
     ),
     note(STATUS_CARD.flap()),
-    nextCommand(nextOf(clusters)),
+    nextCommand(chooseNextCommand(clusters)),
   ]);
 }
 
 /** What is going on comes first. */
-function nextOf(clusters: readonly WatchedCluster[]): string {
-  const incident = clusters.find((each) => each.incident !== null)?.incident ?? null;
+function chooseNextCommand(clusters: readonly WatchedCluster[]): string {
+  const incident = clusters.find((watched) => watched.incident !== null)?.incident ?? null;
   if (incident !== null) return `timeline ${incident}`;
   const first = clusters[0]?.cluster ?? '<cluster>';
   const isAnyOn = clusters.some(({ periodMs }) => periodMs !== null);
   return isAnyOn ? `status ${first} --since 7d` : `watch on ${first}`;
 }
 
-function watchedWords({ periodMs, mutedUntil }: WatchedCluster): string {
+function formatSchedule({ periodMs, mutedUntil }: WatchedCluster): string {
   if (periodMs === null) return 'no';
-  const every = `every ${describeDuration(periodMs)}`;
+  const every = `every ${formatDuration(periodMs)}`;
   return mutedUntil === null ? every : `${every}, silent until ${shortTime(mutedUntil)}`;
 }

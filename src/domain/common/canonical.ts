@@ -1,7 +1,8 @@
 /**
- * One text per value: JSON with sorted keys and no spaces, and its SHA-256. Digests, fingerprints and the timeline's chain rest
- * on it, so the form must never change: a stored hash is compared with one made later. A key whose value is undefined is left
- * out; what JSON can't say (NaN, functions) throws, since it would otherwise hash as something else.
+ * Canonical JSON (sorted keys, no whitespace) and SHA-256. Digests, fingerprints and the timeline's hash chain depend
+ * on this format, so it must never change: stored hashes are compared with hashes computed later. Keys whose value is
+ * undefined are omitted. Values that JSON cannot represent (NaN, functions) throw, because they would otherwise hash
+ * like a different value.
  */
 import { hash } from 'node:crypto';
 
@@ -26,7 +27,7 @@ function canonicalObject(value: object): string {
   return `{${pairs.join(',')}}`;
 }
 
-/** SHA-256 of the UTF-8 text, in hex. */
+/** Returns the hex SHA-256 of the UTF-8 encoded text. */
 export function sha256(text: string): string {
   return hash('sha256', text, 'hex');
 }

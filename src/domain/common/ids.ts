@@ -1,21 +1,26 @@
 /**
- * Branded identifiers. A plain string becomes one only through the parser that checked it (configuration for names,
- * `Ids` for generated ids), so that a user's text can't be used as a member by accident.
+ * Branded identifiers. A plain string becomes an identifier only through a validating parser (the configuration for
+ * names, `Ids` for generated ids), so that user input cannot accidentally be used as a member name.
  */
 declare const brand: unique symbol;
 type Brand<Name extends string> = string & { readonly [brand]: Name };
 
 export type ClusterName = Brand<'ClusterName'>;
-/** A member's name as in `lxc cluster list` and in the `nodes` table. */
+/** A member name as shown by `lxc cluster list` and stored in the `nodes` table. */
 export type MemberName = Brand<'MemberName'>;
-/** `r` and six characters of [0-9a-z]. */
+/** `r` followed by six characters from [0-9a-z]. */
 export type RunId = Brand<'RunId'>;
-/** `i` and six characters of [0-9a-z]. */
+/** `i` followed by six characters from [0-9a-z]. */
 export type IncidentId = Brand<'IncidentId'>;
 
-/** Ours: it is typed in chats and stands in names of files. */
+/**
+ * Cluster names are defined by Lockstep. The pattern is strict because they are typed in chat and used in file names.
+ */
 export const CLUSTER_NAME_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/;
-/** Whatever LXD takes (`lxd/api_cluster.go`): only `none` and what begins with @ mean something else to it. */
+/**
+ * Accepts the member names that LXD accepts (`lxd/api_cluster.go`). LXD reserves only `none` and names that start with
+ * @.
+ */
 export const MEMBER_NAME_PATTERN = /^(?!@|none$)[^\s\p{C}](?:[^\p{C}\p{Zl}\p{Zp}]{0,253}[^\s\p{C}])?$/u;
 export const RUN_ID_PATTERN = /^r[0-9a-z]{6}$/;
 export const INCIDENT_ID_PATTERN = /^i[0-9a-z]{6}$/;
@@ -40,7 +45,7 @@ export function requireIncidentId(text: string): IncidentId {
   return text as IncidentId;
 }
 
-/** First line of that run's patch file, by which it knows its own: a comment to SQLite. */
-export function patchMark(run: RunId): string {
+/** Returns the first line of a run's patch file, an SQL comment by which the run recognizes its own file. */
+export function buildPatchHeader(run: RunId): string {
   return `-- lockstep ${requireRunId(run)}`;
 }

@@ -1,6 +1,6 @@
-/** JSON of which nothing is known yet. Whoever reads it holds it against a schema. */
+/** Helpers for untyped JSON. Callers must validate the result against a schema. */
 
-/** Undefined when there is no text, or it is no JSON. */
+/** Returns undefined if the text is null or is not valid JSON. */
 export function parseJson(text: string | null): unknown {
   try {
     return text === null ? undefined : JSON.parse(text);

@@ -1,5 +1,8 @@
-/** What Lockstep itself could not do. A code, text made elsewhere from it, and the next act. Refusals and findings are not problems. */
-import type { Phrase } from './rich-text.ts';
+/**
+ * Errors in Lockstep itself or in a command given to it. Each has a code, a message and a next step. Refusals and
+ * findings are separate types.
+ */
+import type { RichText } from './rich-text.ts';
 
 export const PROBLEM_CODES = [
   'unknown-command',
@@ -33,8 +36,8 @@ export type ProblemCode = (typeof PROBLEM_CODES)[number];
 
 export interface Problem {
   readonly code: ProblemCode;
-  /** One sentence. */
+  /** The error message, one sentence. */
   readonly text: string;
-  /** The next act, a command where there is one. */
-  readonly next: Phrase;
+  /** The next step for the user, as a command where possible. */
+  readonly next: RichText;
 }

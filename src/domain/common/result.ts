@@ -1,4 +1,4 @@
-/** An expected outcome as a value. Throwing is for bugs and broken infrastructure. */
+/** An expected success or failure, returned as a value. Exceptions are reserved for bugs and broken infrastructure. */
 export type Result<T, E> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 
 export function ok<T>(value: T): { readonly ok: true; readonly value: T } {

@@ -1,59 +1,65 @@
 /**
- * Words with commands in them. A command is a value from where it is advised to where it is shown, so that nothing which a member or a
- * person wrote can come to look like one.
+ * Text with embedded commands. A suggested command stays a structured value until it is rendered, so that text from a
+ * member or a user can never be mistaken for a suggested command.
  */
-interface Advised {
-  /** As it is typed after `/lxd`. */
+interface CommandSegment {
+  /** The command as typed after `/lxd`. */
   readonly line: string;
-  /** What stands before it in plain text, such as `next` of the JSON lines. */
+  /** The prefix that the command gets in plain text, for example in the `next` field of JSON output. */
   readonly prefix: '/lxd ' | '';
 }
 
-type Piece = string | Advised;
-export type Phrase = string | readonly Piece[];
+type TextSegment = string | CommandSegment;
+export type RichText = string | readonly TextSegment[];
 
-/** A command as it is typed in a chat. */
-export function lxd(line: string): Phrase {
+/** Creates a command that is rendered in plain text with the `/lxd` prefix, as typed in chat. */
+export function lxdCommand(line: string): RichText {
   return [{ line, prefix: '/lxd ' }];
 }
 
-/** A command as the console takes it. On a card it looks like the other. */
-export function bare(line: string): Phrase {
+/**
+ * Creates a command that is rendered in plain text without a prefix, as typed in the console. On a card it looks the
+ * same as one from `lxdCommand`.
+ */
+export function unprefixedCommand(line: string): RichText {
   return [{ line, prefix: '' }];
 }
 
-/** The tag for a template that has phrases in it. */
-export function phrase(texts: TemplateStringsArray, ...values: readonly Phrase[]): Phrase {
-  return joined(texts.flatMap((text, index) => [text, values[index] ?? '']));
+/** Template tag for interpolating rich text. */
+export function richText(texts: TemplateStringsArray, ...values: readonly RichText[]): RichText {
+  return joinRichText(texts.flatMap((text, index) => [text, values[index] ?? '']));
 }
 
-export function joined(phrases: readonly Phrase[], between = ''): Phrase {
-  const pieces: Piece[] = [];
-  for (const piece of phrases.flatMap((one, index) => [index === 0 ? '' : between, ...piecesOf(one)])) {
-    const last = pieces.at(-1);
-    if (typeof piece === 'string' && typeof last === 'string') pieces[pieces.length - 1] = last + piece;
-    else if (piece !== '') pieces.push(piece);
+export function joinRichText(parts: readonly RichText[], separator = ''): RichText {
+  const segments: TextSegment[] = [];
+  for (const segment of parts.flatMap((part, index) => [index === 0 ? '' : separator, ...toSegments(part)])) {
+    const last = segments.at(-1);
+    if (typeof segment === 'string' && typeof last === 'string') segments[segments.length - 1] = last + segment;
+    else if (segment !== '') segments.push(segment);
   }
-  return pieces.every((piece) => typeof piece === 'string') ? pieces.join('') : pieces;
+  return segments.every((segment) => typeof segment === 'string') ? segments.join('') : segments;
 }
 
-export function piecesOf(words: Phrase): readonly Piece[] {
-  return typeof words === 'string' ? [words] : words;
+export function toSegments(content: RichText): readonly TextSegment[] {
+  return typeof content === 'string' ? [content] : content;
 }
 
-export function phraseText(words: Phrase): string {
-  return piecesOf(words)
-    .map((piece) => (typeof piece === 'string' ? piece : `${piece.prefix}${piece.line}`))
+export function richTextToString(content: RichText): string {
+  return toSegments(content)
+    .map((segment) => (typeof segment === 'string' ? segment : `${segment.prefix}${segment.line}`))
     .join('');
 }
 
-/** So many characters of its plain text. A command that has begun stays whole: half of one is another. */
-export function startOf(words: Phrase, length: number): Phrase {
-  let left = length;
-  return piecesOf(words).flatMap((piece) => {
-    const room = left;
-    left -= phraseText([piece]).length;
-    if (room <= 0) return [];
-    return [typeof piece === 'string' ? piece.slice(0, room) : piece];
+/**
+ * Truncates rich text to `length` characters of plain text. A command is never cut, because part of a command could be
+ * a different command.
+ */
+export function truncateRichText(content: RichText, length: number): RichText {
+  let remaining = length;
+  return toSegments(content).flatMap((segment) => {
+    const available = remaining;
+    remaining -= richTextToString([segment]).length;
+    if (available <= 0) return [];
+    return [typeof segment === 'string' ? segment.slice(0, available) : segment];
   });
 }

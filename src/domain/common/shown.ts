@@ -1,29 +1,36 @@
 /**
- * Words of a file as they were meant, and in a message, so that what is wrong with them can be seen: in quotes, and with the place of a character that only looks
- * like one of ours (a letter of another alphabet, a full-width colon, a typographic quotation mark). Pure.
+ * Helpers for values read from configuration files: removing stray quotation marks, and quoting a value in an error
+ * message together with the position of any lookalike character (a letter from another alphabet, a full-width colon, a
+ * typographic quotation mark).
  */
-/** Where nothing but ASCII is right, every other character is named. */
-export function shown(text: string): string {
-  const short = JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
-  const odd = findOdd(text);
-  return odd === null ? short : `${short} (${odd})`;
+/** Quotes a value that must be ASCII for an error message, and points out its first non-ASCII character. */
+export function quoteForError(text: string): string {
+  const quoted = JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
+  const pattern = findUnexpectedChar(text);
+  return pattern === null ? quoted : `${quoted} (${pattern})`;
 }
 
-/** The first such character: `： U+FF1A in column 11`, or null. */
-export function findOdd(text: string, odd: RegExp = /[^ -~]/u): string | null {
-  const all = Array.from(text);
-  const at = all.findIndex((char) => odd.test(char));
-  const char = all[at];
+/**
+ * Describes the first character that matches `pattern`, for example `： U+FF1A in column 11`. Returns null if none
+ * matches.
+ */
+export function findUnexpectedChar(text: string, pattern: RegExp = /[^ -~]/u): string | null {
+  const chars = Array.from(text);
+  const index = chars.findIndex((char) => pattern.test(char));
+  const char = chars[index];
   if (char === undefined) return null;
   const code = (char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-  const sign = /[\p{L}\p{N}\p{P}\p{S}]/u.test(char) ? `${char} ` : '';
-  return `${sign}U+${code} in column ${at + 1}`;
+  const glyph = /[\p{L}\p{N}\p{P}\p{S}]/u.test(char) ? `${char} ` : '';
+  return `${glyph}U+${code} in column ${index + 1}`;
 }
 
 const QUOTED = /^(["'\u201c\u201d\u201e\u00ab\u2018\u2019\u201a])(.+)["'\u201c\u201d\u00bb\u2018\u2019]$/su;
 
-/** Without quotation marks around the whole: word processors and chats turn straight ones into others, and some programs keep them. */
-export function unquoted(text: string): string {
+/**
+ * Removes quotation marks that enclose the whole text. Word processors and chat clients turn straight quotes into
+ * typographic ones, and some programs keep quotes as part of the value.
+ */
+export function stripQuotes(text: string): string {
   const inner = QUOTED.exec(text)?.[2];
   return inner === undefined || /["\u201c-\u201e\u00ab\u00bb]/.test(inner) ? text : inner.trim();
 }

@@ -1,39 +1,46 @@
 /**
- * The bytes of a settings file → its text, whatever program saved it: with a byte-order mark, as UTF-16, with the line ends of Windows or
- * of an old Mac, with the blanks and invisible characters of a web page. Bytes that are no UTF-8 are named with their place and never guessed at: their code page is not on record. Pure.
+ * Decodes a configuration file regardless of the editor that saved it. Handles byte order marks, UTF-16, Windows and
+ * classic Mac line endings, and the special spaces and invisible characters that come with text pasted from a web page.
+ * Invalid UTF-8 is reported with its position instead of being guessed at, because the file does not record its code
+ * page.
  */
-export interface Place {
+export interface TextPosition {
   /** 1-based. */
   readonly line: number;
   readonly column: number;
 }
 
 export interface TextFile {
-  /** Lines end with a line feed alone; a blank is a blank. */
+  /** The decoded text, with line endings normalized to LF and Unicode spaces replaced by ASCII spaces. */
   readonly text: string;
-  /** Where bytes are no UTF-8; the text has U+FFFD there. At most one place for each line. */
-  readonly foreign: readonly Place[];
+  /** Positions of invalid UTF-8, at most one per line. The text contains U+FFFD at these positions. */
+  readonly foreign: readonly TextPosition[];
 }
 
-const LOST = '\ufffd';
-const BLANK = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
-/** Those that only hide or reorder text; joiners and marks of direction belong to some scripts. */
+const REPLACEMENT_CHAR = '\ufffd';
+const UNICODE_SPACE = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
+/**
+ * Characters that only hide or reorder text. Joiners and direction marks are excluded because some scripts need them.
+ */
 const INVISIBLE = /[\u00ad\u200b\u202a-\u202e\u2060-\u2069\ufeff]/g;
 
-export function readTextFile(bytes: Uint8Array): TextFile {
-  const encoding = encodingOf(bytes);
+export function decodeTextFile(bytes: Uint8Array): TextFile {
+  const encoding = detectEncoding(bytes);
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
-  const plain = plainText(text);
-  return { text: plain, foreign: encoding === 'utf-8' ? foreignIn(bytes, plain) : [] };
+  const normalized = normalizeWhitespace(text);
+  return { text: normalized, foreign: encoding === 'utf-8' ? findInvalidUtf8(bytes, normalized) : [] };
 }
 
-/** Every kind of blank as a blank, and nothing that can't be seen. */
-export function plainText(text: string): string {
-  return text.replace(BLANK, ' ').replace(INVISIBLE, '');
+/** Replaces Unicode spaces with ASCII spaces and removes invisible characters. */
+export function normalizeWhitespace(text: string): string {
+  return text.replace(UNICODE_SPACE, ' ').replace(INVISIBLE, '');
 }
 
-/** A mark at the beginning says it; without one, every other byte of plain letters in UTF-16 is zero. */
-function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+/**
+ * Detects the encoding from the byte order mark. Without one, UTF-16 is recognized by its zero bytes: in ASCII text,
+ * every second byte is zero.
+ */
+function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
@@ -44,15 +51,15 @@ function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   return even > head.length / 4 && odd === 0 ? 'utf-16be' : 'utf-8';
 }
 
-function foreignIn(bytes: Uint8Array, text: string): readonly Place[] {
-  if (!text.includes(LOST) || isUtf8(bytes)) return [];
+function findInvalidUtf8(bytes: Uint8Array, text: string): readonly TextPosition[] {
+  if (!text.includes(REPLACEMENT_CHAR) || isUtf8(bytes)) return [];
   return text.split('\n').flatMap((line, index) => {
-    const at = line.indexOf(LOST);
+    const at = line.indexOf(REPLACEMENT_CHAR);
     return at === -1 ? [] : [{ line: index + 1, column: at + 1 }];
   });
 }
 
-/** A file may hold U+FFFD itself, written by whoever lost the text before. */
+/** Validates the raw bytes, because a valid file may itself contain U+FFFD from an earlier lossy conversion. */
 function isUtf8(bytes: Uint8Array): boolean {
   try {
     new TextDecoder('utf-8', { fatal: true }).decode(bytes);

@@ -1,19 +1,21 @@
-/** A line that says why LXD fails at its start, as a value; which line it is decides `log.ts`. */
+/** Converts a log line that explains a failed LXD start into message params. `log-analysis.ts` selects the line. */
 import type { LogFact } from '../observation/observation.ts';
-import type { Line } from '../message-params/daemon.ts';
-import { oneLine } from './text.ts';
+import type { FailureLine } from '../message-params/daemon.ts';
+import { toSingleLine } from './text.ts';
 
-export function lineOf(line: LogFact): Line {
+export function toFailureLine(line: LogFact): FailureLine {
   const tool = line.pattern === 'tool_missing' ? line.captures.find((name) => name !== '') : undefined;
-  return { pattern: line.pattern, said: saidIn(line), tool: tool ?? null };
+  return { pattern: line.pattern, said: getErrorText(line), tool: tool ?? null };
 }
 
-/** The member's own text. */
-export function saidIn(line: LogFact): string {
-  return oneLine(line.said ?? line.text);
+/**
+ * Returns the line's innermost error, or else its full text, on a single line. The result is untrusted member output.
+ */
+export function getErrorText(line: LogFact): string {
+  return toSingleLine(line.said ?? line.text);
 }
 
-/** Lines that tell of the same trouble on several members: numbers and addresses apart. */
-export function kindOfTrouble(line: LogFact): string {
+/** Returns a key for grouping the same error across members, ignoring numbers and addresses. */
+export function getErrorKey(line: LogFact): string {
   return `${line.pattern} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
 }

@@ -1,153 +1,193 @@
 /**
- * What snapd is doing to LXD, or has tried to: changes under way, for how long, changes that LXD itself holds up, a refresh that failed, a
- * reboot that is due.
+ * Rules for snapd changes that affect LXD: changes in progress or stuck, changes blocked by LXD itself, failed
+ * refreshes and pending reboots.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { MemberFacts, SnapChange } from '../observation/observation.ts';
-import type { Told } from '../message-params/index.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { memberNow, type ReachedView, type Situation } from './situation.ts';
-import { isServing } from './skew.ts';
-import { namesOf, oneLine, snapEvidence } from './text.ts';
+import type { FindingData } from '../message-params/index.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isMemberOnline } from './skew.ts';
+import { memberNames, toSingleLine, snapEvidence } from './text.ts';
 
-/** One in `Wait` is done: it waits for a reboot of the host. */
-const UNDER_WAY: ReadonlySet<string> = new Set(['Do', 'Doing', 'Undo', 'Undoing', 'Abort']);
+/**
+ * Statuses of a snapd change that is in progress. `Wait` is excluded: such a change is finished except for a host
+ * reboot.
+ */
+const IN_PROGRESS: ReadonlySet<string> = new Set(['Do', 'Doing', 'Undo', 'Undoing', 'Abort']);
 const UNDOING: ReadonlySet<string> = new Set(['Undo', 'Undoing', 'Abort']);
 
-/** A refresh with a slow download takes less, in ms. */
-const STUCK_MS = 30 * 60_000;
+/** A snapd change older than this counts as stuck. Even a refresh with a slow download takes less time. */
+const STUCK_AFTER_MS = 30 * 60_000;
 
-/** It touches lxd, or may: a general refresh does not name its snaps. */
-function isAboutLxd({ summary }: SnapChange): boolean {
+/**
+ * Returns whether a snapd change affects or may affect LXD. A general refresh does not list its snaps in the summary.
+ */
+function affectsLxd({ summary }: SnapChange): boolean {
   return /\blxd\b/i.test(summary) || !/"[^"]+"/.test(summary);
 }
 
-function changesUnderWay(view: ReachedView): readonly SnapChange[] {
-  return (view.facts.changes ?? []).filter((change) => UNDER_WAY.has(change.status) && isAboutLxd(change));
+function listActiveChanges(node: ReachableMember): readonly SnapChange[] {
+  return (node.facts.changes ?? []).filter((change) => IN_PROGRESS.has(change.status) && affectsLxd(change));
 }
 
-/** snapd itself has stopped LXD for the change that it is at: nobody switched it off. */
-export function isStoppedByRefresh(view: ReachedView): boolean {
-  return view.phase === 'stopped' && changesUnderWay(view).length > 0;
+/** Returns whether LXD was stopped by a snapd change that is in progress, rather than by an operator. */
+export function isStoppedByRefresh(node: ReachableMember): boolean {
+  return node.phase === 'stopped' && listActiveChanges(node).length > 0;
 }
 
-function isUndoing(view: ReachedView): boolean {
-  return changesUnderWay(view).every(({ status }) => UNDOING.has(status));
+function isUndoing(node: ReachableMember): boolean {
+  return listActiveChanges(node).every(({ status }) => UNDOING.has(status));
 }
 
-/** How long the oldest of them has been under way, in ms; null where snapd's API did not say. */
-function ageOf(view: ReachedView): number | null {
-  const begun = changesUnderWay(view).flatMap((change) => change.begun ?? []);
-  return begun.length === 0 ? null : memberNow(view.observation) - Math.min(...begun);
+/** Returns the age in ms of the oldest snapd change in progress, or null if snapd's API reported no start time. */
+function getOldestChangeAgeMs(node: ReachableMember): number | null {
+  const startTimes = listActiveChanges(node).flatMap((change) => change.begun ?? []);
+  return startTimes.length === 0 ? null : getMemberTime(node.observation) - Math.min(...startTimes);
 }
 
-/** As snapd prints it on the member's clock; null where it does not. */
-function printedSince(named: readonly ReachedView[]): string | null {
-  const [since] = named.flatMap((view) =>
-    changesUnderWay(view).flatMap(({ spawn }) => (spawn === null ? [] : [oneLine(spawn)])),
+/** Returns the start time of a change in progress as snapd prints it (member's clock), or null if none was printed. */
+function findPrintedStartTime(affected: readonly ReachableMember[]): string | null {
+  const [since] = affected.flatMap((node) =>
+    listActiveChanges(node).flatMap(({ spawn }) => (spawn === null ? [] : [toSingleLine(spawn)])),
   );
   return since ?? null;
 }
 
-/** The last change that was to bring another revision, where it failed: snapd has put the one of before back, and a next one may end so too. */
-export function failedRefresh({ changes }: Pick<MemberFacts, 'changes'>): SnapChange | null {
+/**
+ * Returns the last refresh or install of LXD if it failed. snapd has then restored the previous revision, and the next
+ * attempt may fail too.
+ */
+export function findFailedRefresh({ changes }: Pick<MemberFacts, 'changes'>): SnapChange | null {
   const last = (changes ?? []).findLast(
-    (change) => /^(?:auto-)?refresh\b|^install\b/i.test(change.summary) && isAboutLxd(change),
+    (change) => /^(?:auto-)?refresh\b|^install\b/i.test(change.summary) && affectsLxd(change),
   );
   return last !== undefined && (last.status === 'Error' || last.status === 'Undone') ? last : null;
 }
 
-export function changeRules(situation: Situation): readonly Finding[] {
-  const busy = situation.reached.filter((view) => changesUnderWay(view).length > 0);
-  // "Start snap services" blocks until LXD is ready: on a daemon that is not, the change is a symptom.
-  const blocked = busy.filter((view) => view.phase === 'waiting' || view.phase === 'crash-looping');
-  const going = busy.filter((view) => !blocked.includes(view));
-  const halted = going.filter(isStoppedByRefresh);
-  const stuck = going.filter((view) => !halted.includes(view) && (ageOf(view) ?? 0) > STUCK_MS);
-  const moving = going.filter((view) => !halted.includes(view) && !stuck.includes(view));
+export function snapChangeRules(context: DiagnosisContext): readonly Finding[] {
+  const busy = context.reached.filter((node) => listActiveChanges(node).length > 0);
+  // snapd's "Start snap services" task blocks until LXD is ready. If the daemon is not ready, the pending change is
+  // only a symptom.
+  const blocked = busy.filter((node) => node.phase === 'waiting' || node.phase === 'crash-looping');
+  const unblocked = busy.filter((node) => !blocked.includes(node));
+  const halted = unblocked.filter(isStoppedByRefresh);
+  const stuck = unblocked.filter(
+    (node) => !halted.includes(node) && (getOldestChangeAgeMs(node) ?? 0) > STUCK_AFTER_MS,
+  );
+  const progressing = unblocked.filter((node) => !halted.includes(node) && !stuck.includes(node));
   return [
-    ...haltedBy(situation, halted),
-    ...stuck.flatMap((view) => {
-      const says = { of: 'stuck', change: changesUnderWay(view)[0]?.id ?? '', forMs: ageOf(view) ?? 0 } as const;
-      return changeFinding(situation, [view], { kind: 'refresh-in-progress', members: [view.member], says });
+    ...checkStoppedByRefresh(context, halted),
+    ...stuck.flatMap((node) => {
+      const params = {
+        of: 'stuck',
+        change: listActiveChanges(node)[0]?.id ?? '',
+        forMs: getOldestChangeAgeMs(node) ?? 0,
+      } as const;
+      return buildChangeFindings(context, [node], {
+        kind: 'refresh-in-progress',
+        members: [node.member],
+        says: params,
+      });
     }),
-    ...changeFinding(situation, moving, {
+    ...buildChangeFindings(context, progressing, {
       kind: 'refresh-in-progress',
-      members: namesOf(moving),
-      says: { of: 'moving', isUndoing: moving.every(isUndoing) },
+      members: memberNames(progressing),
+      says: { of: 'moving', isUndoing: progressing.every(isUndoing) },
     }),
-    ...changeFinding(situation, blocked, { kind: 'refresh-blocked-by-lxd', members: namesOf(blocked), says: {} }),
-    ...failed(situation),
-    ...awaitingReboot(situation),
+    ...buildChangeFindings(context, blocked, {
+      kind: 'refresh-blocked-by-lxd',
+      members: memberNames(blocked),
+      says: {},
+    }),
+    ...checkFailedRefresh(context),
+    ...checkPendingReboot(context),
   ];
 }
 
-/** Nobody else tells why these don't serve. */
-function haltedBy(situation: Situation, halted: readonly ReachedView[]): readonly Finding[] {
-  const ages = halted.flatMap((view) => ageOf(view) ?? []);
-  const says = {
+/**
+ * Reports members whose LXD was stopped by a refresh. The finding covers them because no other rule explains why they
+ * are offline.
+ */
+function checkStoppedByRefresh(context: DiagnosisContext, halted: readonly ReachableMember[]): readonly Finding[] {
+  const ages = halted.flatMap((node) => getOldestChangeAgeMs(node) ?? []);
+  const params = {
     of: 'halted',
-    change: halted.flatMap(changesUnderWay)[0]?.id ?? '',
+    change: halted.flatMap(listActiveChanges)[0]?.id ?? '',
     forMs: ages.length === 0 ? null : Math.max(...ages),
-    since: printedSince(halted),
+    since: findPrintedStartTime(halted),
   } as const;
-  const found = changeFinding(situation, halted, { kind: 'refresh-in-progress', members: namesOf(halted), says });
-  return found.map((finding) => ({ ...finding, covers: namesOf(halted) }));
-}
-
-function changeFinding(situation: Situation, named: readonly ReachedView[], told: Told): readonly Finding[] {
-  if (named.length === 0) return [];
-  const evidence = named.flatMap((view) => changesUnderWay(view).map((change) => changeEvidence(view, change)));
-  const command = commandTo(told.kind === 'refresh-blocked-by-lxd' ? 'explain' : 'status', situation.cluster);
-  return [findingOf(told, { severity: 'warning', evidence, command })];
-}
-
-function changeEvidence(view: ReachedView, { id, status, summary }: SnapChange): Evidence {
-  return snapEvidence(view, { shows: 'change', id, status, text: summary });
-}
-
-/** Only where it has left something behind: a member that differs from others, or is down. */
-function failed(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const change = failedRefresh(view.facts);
-    const isBehind = situation.reached.some(
-      (other) => other.architecture === view.architecture && other.revision !== view.revision,
-    );
-    return change === null || (isServing(view) && !isBehind) ? [] : [{ ...view, change }];
+  const findings = buildChangeFindings(context, halted, {
+    kind: 'refresh-in-progress',
+    members: memberNames(halted),
+    says: params,
   });
-  return named.map((view) => {
-    const { member, change } = view;
-    const agoMs = change.ended == null ? null : Math.max(0, memberNow(view.observation) - change.ended);
-    return findingOf(
+  return findings.map((finding) => ({ ...finding, covers: memberNames(halted) }));
+}
+
+function buildChangeFindings(
+  context: DiagnosisContext,
+  affected: readonly ReachableMember[],
+  findingData: FindingData,
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  const evidence = affected.flatMap((node) => listActiveChanges(node).map((change) => changeEvidence(node, change)));
+  const command = buildNextCommand(
+    findingData.kind === 'refresh-blocked-by-lxd' ? 'explain' : 'status',
+    context.cluster,
+  );
+  return [createFinding(findingData, { severity: 'warning', evidence, command })];
+}
+
+function changeEvidence(node: ReachableMember, { id, status, summary }: SnapChange): Evidence {
+  return snapEvidence(node, { shows: 'change', id, status, text: summary });
+}
+
+/**
+ * Reports a failed refresh only if it still matters: the member is offline, or its revision differs from another
+ * member's.
+ */
+function checkFailedRefresh(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const change = findFailedRefresh(node.facts);
+    const hasOtherRevision = context.reached.some(
+      (other) => other.architecture === node.architecture && other.revision !== node.revision,
+    );
+    return change === null || (isMemberOnline(node) && !hasOtherRevision) ? [] : [{ ...node, change }];
+  });
+  return affected.map((node) => {
+    const { member, change } = node;
+    const agoMs = change.ended == null ? null : Math.max(0, getMemberTime(node.observation) - change.ended);
+    return createFinding(
       { kind: 'refresh-failed', members: [member], says: { change: change.id, agoMs } },
       {
         severity: 'warning',
         evidence: [
-          changeEvidence(view, change),
-          ...(change.error == null ? [] : [snapEvidence(view, { shows: 'quote', text: change.error })]),
+          changeEvidence(node, change),
+          ...(change.error == null ? [] : [snapEvidence(node, { shows: 'quote', text: change.error })]),
         ],
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     );
   });
 }
 
-function awaitingReboot(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) =>
-    (view.facts.changes ?? []).some((change) => change.status === 'Wait' && isAboutLxd(change)),
+function checkPendingReboot(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) =>
+    (node.facts.changes ?? []).some((change) => change.status === 'Wait' && affectsLxd(change)),
   );
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'reboot-due', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'reboot-due', members: memberNames(affected), says: {} },
       {
         severity: 'info',
-        evidence: named.flatMap((view) =>
-          (view.facts.changes ?? [])
+        evidence: affected.flatMap((node) =>
+          (node.facts.changes ?? [])
             .filter(({ status }) => status === 'Wait')
-            .map((change) => changeEvidence(view, change)),
+            .map((change) => changeEvidence(node, change)),
         ),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

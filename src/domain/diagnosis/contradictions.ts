@@ -1,123 +1,129 @@
 /**
- * Facts that can't all be true, where the contradiction is the trouble: every daemon says that it is ready and the database answers
- * nobody; a daemon goes by a name that its row no longer has; the database counts a node that no row knows.
+ * Rules for contradictory facts: every daemon reports ready but none can query the cluster database, or a daemon uses a
+ * name that differs from its row in the nodes table.
  */
-import { type Finding, findingOf } from '../finding/finding.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { LogFact } from '../observation/observation.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { saidIn } from './causes.ts';
-import { isRecent, newestOf } from './log.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { getErrorText } from './causes.ts';
+import { isRecentLine, pickNewestLine } from './log.ts';
 import { lacksQuorum } from './quorum.ts';
-import { memberNow, type ReachedView, type Situation } from './situation.ts';
-import { isServing } from './skew.ts';
-import { apiEvidence, logEvidence, namesOf, rowEvidence, snapEvidence } from './text.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isMemberOnline } from './skew.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
 
-export function contradictionRules(situation: Situation): readonly Finding[] {
-  return [...databaseSilent(situation), ...nameOutdated(situation)];
+export function contradictionRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkDatabaseUnresponsive(context), ...checkOutdatedName(context)];
 }
 
-/** Members that serve and whose global database gave no answer to any of them. */
-export function databaseIsSilent(situation: Situation): boolean {
-  return silentMembers(situation).length > 0;
+/** Returns whether all reachable clustered members are online but none of them could query the global database. */
+export function isDatabaseUnresponsive(context: DiagnosisContext): boolean {
+  return listMembersWithoutDatabase(context).length > 0;
 }
 
-function silentMembers(situation: Situation): readonly ReachedView[] {
-  const { rows, reached } = situation;
-  // Without a majority nobody can answer, and that is a story of its own.
-  if (rows?.source === 'live' || lacksQuorum(situation)) return [];
+function listMembersWithoutDatabase(context: DiagnosisContext): readonly ReachableMember[] {
+  const { rows, reached } = context;
+  // Without quorum no query can succeed, and `quorum-lost` already reports that.
+  if (rows?.source === 'live' || lacksQuorum(context)) return [];
   const clustered = reached.filter(({ facts }) => facts.clustered !== false);
-  // While some still start or fail to, one answer that came too late says nothing: it is looked again.
-  const silent = clustered.filter(
-    (view) => isServing(view) && view.facts.failedParts.some(({ part }) => part === 'global'),
+  // While some members are starting or failing to start, a single timed-out query proves nothing. A later probe will
+  // decide.
+  const failing = clustered.filter(
+    (node) => isMemberOnline(node) && node.facts.failedParts.some(({ part }) => part === 'global'),
   );
-  return silent.length === clustered.length ? silent : [];
+  return failing.length === clustered.length ? failing : [];
 }
 
-const OF_THE_DATABASE: ReadonlySet<string> = new Set(['cli_tx', 'engine_error', 'no_leader', 'trouble']);
+const DATABASE_ERROR_PATTERNS: ReadonlySet<string> = new Set(['cli_tx', 'engine_error', 'no_leader', 'trouble']);
 
-/** What SQLite says where the files are the trouble. */
-const OF_THE_DISK = /disk I\/O error|malformed|readonly database|disk is full|unable to open database file/;
+/** SQLite errors that indicate a problem with the disk or the database files. */
+const DISK_ERROR = /disk I\/O error|malformed|readonly database|disk is full|unable to open database file/;
 
-function databaseSilent(situation: Situation): readonly Finding[] {
-  const named = silentMembers(situation);
-  if (named.length === 0) return [];
-  const lines = named.flatMap((view) => {
-    const line = repeatedTrouble(view);
-    return line === null ? [] : [{ member: view.member, line }];
+function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[] {
+  const affected = listMembersWithoutDatabase(context);
+  if (affected.length === 0) return [];
+  const lines = affected.flatMap((node) => {
+    const line = findRecentDatabaseError(node);
+    return line === null ? [] : [{ member: node.member, line }];
   });
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'database-silent',
-        members: namesOf(named),
+        members: memberNames(affected),
         says: {
-          said: lines[0] === undefined ? null : saidIn(lines[0].line),
-          isDisk: lines.some(({ line }) => OF_THE_DISK.test(line.text)),
-          spares: spareMembers(situation),
+          said: lines[0] === undefined ? null : getErrorText(lines[0].line),
+          isDisk: lines.some(({ line }) => DISK_ERROR.test(line.text)),
+          spares: listSpareMembers(context),
         },
       },
       {
         severity: 'critical',
         evidence: [
           ...lines.map(({ member, line }) => logEvidence(member, line)),
-          ...named.flatMap((view) =>
-            view.facts.failedParts
+          ...affected.flatMap((node) =>
+            node.facts.failedParts
               .filter(({ part }) => part === 'global')
-              .map((part) => snapEvidence(view, { shows: 'part', ...part })),
+              .map((part) => snapEvidence(node, { shows: 'part', ...part })),
           ),
         ],
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function spareMembers({ reached }: Situation): readonly MemberName[] {
+function listSpareMembers({ reached }: DiagnosisContext): readonly MemberName[] {
   const raft = reached.find(({ facts }) => facts.raft !== null)?.facts.raft ?? [];
   const spares = reached.filter(({ facts }) =>
     raft.some((node) => node.role === 'spare' && node.address === facts.clusterAddress),
   );
-  return namesOf(spares);
+  return memberNames(spares);
 }
 
-/** What it says again and again of its database. */
-function repeatedTrouble(view: ReachedView): LogFact | null {
-  const now = memberNow(view.observation);
-  return newestOf(view.facts.log.filter((line) => OF_THE_DATABASE.has(line.pattern) && isRecent(line, now)));
+/** Returns the member's newest recent log line about a database error. */
+function findRecentDatabaseError(node: ReachableMember): LogFact | null {
+  const now = getMemberTime(node.observation);
+  return pickNewestLine(
+    node.facts.log.filter((line) => DATABASE_ERROR_PATTERNS.has(line.pattern) && isRecentLine(line, now)),
+  );
 }
 
-/** After `lxc cluster rename` a daemon keeps its old name until it is started again: its row and its address say who it is. */
-export function goesByOldName({ rows }: Situation, view: ReachedView): boolean {
-  const { api, clusterAddress } = view.facts;
-  const own = rows?.rows.find((row) => row.address === clusterAddress);
-  return api !== null && api.serverName !== null && api.serverName !== view.member && own?.name === view.member;
+/**
+ * After `lxc cluster rename`, a daemon keeps its old name until it restarts. The row with its address identifies the
+ * member.
+ */
+export function usesOldName({ rows }: DiagnosisContext, node: ReachableMember): boolean {
+  const { api, clusterAddress } = node.facts;
+  const ownRow = rows?.rows.find((row) => row.address === clusterAddress);
+  return api !== null && api.serverName !== null && api.serverName !== node.member && ownRow?.name === node.member;
 }
 
-function nameOutdated(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => goesByOldName(situation, view));
-  if (named.length === 0) return [];
+function checkOutdatedName(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => usesOldName(context, node));
+  if (affected.length === 0) return [];
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'name-outdated',
-        members: namesOf(named),
-        says: { oldNames: named.map((view) => view.facts.api?.serverName ?? '') },
+        members: memberNames(affected),
+        says: { oldNames: affected.map((node) => node.facts.api?.serverName ?? '') },
       },
       {
         severity: 'warning',
         evidence: [
-          ...named.map((view) => apiEvidence(view, { shows: 'own-name', name: view.facts.api?.serverName ?? '' })),
+          ...affected.map((node) => apiEvidence(node, { shows: 'own-name', name: node.facts.api?.serverName ?? '' })),
           ...rowEvidence(
-            situation,
-            situation.rows?.rows.filter((row) => named.some((view) => view.member === row.name)) ?? [],
+            context,
+            context.rows?.rows.filter((row) => affected.some((node) => node.member === row.name)) ?? [],
           ),
-          ...named.flatMap((view) => {
-            const line = newestOf(view.facts.log.filter(({ text }) => text.includes('Missing event connection')));
-            return line === null ? [] : [logEvidence(view.member, line)];
+          ...affected.flatMap((node) => {
+            const line = pickNewestLine(node.facts.log.filter(({ text }) => text.includes('Missing event connection')));
+            return line === null ? [] : [logEvidence(node.member, line)];
           }),
         ],
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

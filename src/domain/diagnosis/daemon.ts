@@ -1,25 +1,31 @@
 /**
- * Daemons that do not serve for a reason other than version skew: stopped, given up by systemd, silent, or failing with another
- * cause. Skew has its rules elsewhere; a crash loop whose newest fatal line is "version is behind" is not named here.
+ * Rules for daemons that are offline for a reason other than version skew: stopped, failed in systemd, unresponsive, or
+ * crash-looping with another cause. A crash loop whose newest fatal line is "version is behind" is left to the version
+ * skew rules.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
 import type { LogFact } from '../observation/observation.ts';
-import { kindOfTrouble, lineOf, saidIn } from './causes.ts';
+import { getErrorKey, toFailureLine, getErrorText } from './causes.ts';
 import { isStoppedByRefresh } from './changes.ts';
-import { isWrapper, newestOf } from './log.ts';
-import { currentFatal, memberNow, type ReachedView, type Situation } from './situation.ts';
-import { heartbeatAgeMs, offlineThresholdMs } from './reach.ts';
-import { clusterWorks, isServing } from './skew.ts';
-import { groupBy, logEvidence, namesOf, rowEvidence, snapEvidence } from './text.ts';
+import { isWrapperError, pickNewestLine } from './log.ts';
+import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from './reach.ts';
+import { isClusterOperational, isMemberOnline } from './skew.ts';
+import { groupBy, logEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
 
-export function daemonRules(situation: Situation): readonly Finding[] {
-  return [...down(situation), ...unitTrouble(situation), ...silentSocket(situation), ...otherCauses(situation)];
+export function daemonRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkStoppedDaemons(context),
+    ...checkUnitState(context),
+    ...checkUnresponsiveSocket(context),
+    ...checkOtherFailures(context),
+  ];
 }
 
-export function unitEvidence(view: ReachedView): Evidence {
-  const { unit, stateFile, ready } = view.facts;
-  return snapEvidence(view, {
+export function unitEvidence(node: ReachableMember): Evidence {
+  const { unit, stateFile, ready } = node.facts;
+  return snapEvidence(node, {
     shows: 'unit',
     active: unit?.activeState ?? null,
     sub: unit?.subState ?? null,
@@ -31,245 +37,269 @@ export function unitEvidence(view: ReachedView): Evidence {
   });
 }
 
-function gaveUp(view: ReachedView): boolean {
-  return view.facts.unit?.activeState === 'failed';
+function hasUnitFailed(node: ReachableMember): boolean {
+  return node.facts.unit?.activeState === 'failed';
 }
 
-function isSwitchedOff(view: ReachedView): boolean {
-  const file = view.facts.unit?.unitFileState ?? null;
-  return view.facts.snap?.disabled === true || file === 'disabled' || (file?.startsWith('masked') ?? false);
+function isDisabled(node: ReachableMember): boolean {
+  const file = node.facts.unit?.unitFileState ?? null;
+  return node.facts.snap?.disabled === true || file === 'disabled' || (file?.startsWith('masked') ?? false);
 }
 
 /**
- * The service is down and the cluster hears that member all the same: it was stopped a moment ago, or another LXD has its address, as one
- * from apt beside the snap.
+ * Returns whether the cluster has a recent heartbeat from the member. If the service is down, this means that it has
+ * only just stopped, or that another LXD (for example one installed with apt next to the snap) uses its address.
  */
-function isHeard(situation: Situation, view: ReachedView): boolean {
-  const age = heartbeatAgeMs(situation, view);
-  return age !== null && age <= offlineThresholdMs(situation);
+function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
+  const age = getHeartbeatAgeMs(context, node);
+  return age !== null && age <= getOfflineThresholdMs(context);
 }
 
-/** Not a word in its log for longer than the cluster waits for a member: it was not stopped just now. */
-function isLongSilent(situation: Situation, view: ReachedView): boolean {
-  const last = newestOf(view.facts.log)?.at ?? null;
-  return last !== null && memberNow(view.observation) - last > 3 * offlineThresholdMs(situation);
+/**
+ * Returns whether the member has logged nothing for three times the offline threshold, which rules out that it has only
+ * just stopped.
+ */
+function hasStaleLog(context: DiagnosisContext, node: ReachableMember): boolean {
+  const last = pickNewestLine(node.facts.log)?.at ?? null;
+  return last !== null && getMemberTime(node.observation) - last > 3 * getOfflineThresholdMs(context);
 }
 
-/** Its service is down since long, and yet it is heard: two that can't both be. */
-function doubles(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
-  if (named.length === 0) return [];
+/**
+ * Reports members whose service has been down for a long time but that still have fresh heartbeats, so another LXD must
+ * be answering.
+ */
+function reportSecondLxd(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'running-differs-from-installed', members: namesOf(named), says: { of: 'another-package' } },
+    createFinding(
+      { kind: 'running-differs-from-installed', members: memberNames(affected), says: { of: 'another-package' } },
       {
         severity: 'critical',
         evidence: [
-          ...named.map(unitEvidence),
+          ...affected.map(unitEvidence),
           ...rowEvidence(
-            situation,
-            named.flatMap((view) => view.row ?? []),
+            context,
+            affected.flatMap((node) => node.row ?? []),
           ),
         ],
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function down(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter(
-    (view) =>
-      view.phase === 'stopped' &&
-      view.facts.install !== 'absent' &&
-      !gaveUp(view) &&
-      !isSwitchedOff(view) &&
-      !isStoppedByRefresh(view),
+function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(
+    (node) =>
+      node.phase === 'stopped' &&
+      node.facts.install !== 'absent' &&
+      !hasUnitFailed(node) &&
+      !isDisabled(node) &&
+      !isStoppedByRefresh(node),
   );
-  const doubled = named.filter((view) => isHeard(situation, view) && isLongSilent(situation, view));
+  const withSecondLxd = affected.filter((node) => hasRecentHeartbeat(context, node) && hasStaleLog(context, node));
   return [
-    ...doubles(situation, doubled),
-    ...stopped(
-      situation,
-      named.filter((view) => !doubled.includes(view)),
+    ...reportSecondLxd(context, withSecondLxd),
+    ...reportStopped(
+      context,
+      affected.filter((node) => !withSecondLxd.includes(node)),
     ),
   ];
 }
 
-function stopped(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
-  if (named.length === 0) return [];
-  const heard = named.filter((view) => isHeard(situation, view));
+function reportStopped(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  const withHeartbeat = affected.filter((node) => hasRecentHeartbeat(context, node));
   return [
-    findingOf(
-      { kind: 'daemon-down', members: namesOf(named), says: { of: 'stopped', heard: namesOf(heard) } },
+    createFinding(
       {
-        severity: clusterWorks(situation) ? 'warning' : 'critical',
-        evidence: named.map(unitEvidence),
-        command: commandTo('recover', situation.cluster, { 'dry-run': true }),
+        kind: 'daemon-down',
+        members: memberNames(affected),
+        says: { of: 'stopped', heard: memberNames(withHeartbeat) },
+      },
+      {
+        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        evidence: affected.map(unitEvidence),
+        command: buildNextCommand('recover', context.cluster, { 'dry-run': true }),
       },
     ),
   ];
 }
 
-function unitTrouble(situation: Situation): readonly Finding[] {
-  const failed = situation.reached.filter(gaveUp);
-  const off = situation.reached.filter(
-    (view) => !isServing(view) && !gaveUp(view) && isSwitchedOff(view) && !isStoppedByRefresh(view),
+function checkUnitState(context: DiagnosisContext): readonly Finding[] {
+  const failed = context.reached.filter(hasUnitFailed);
+  const disabled = context.reached.filter(
+    (node) => !isMemberOnline(node) && !hasUnitFailed(node) && isDisabled(node) && !isStoppedByRefresh(node),
   );
-  const severity = clusterWorks(situation) ? 'warning' : 'critical';
+  const severity = isClusterOperational(context) ? 'warning' : 'critical';
   const findings: Finding[] = [];
-  for (const group of groupBy(failed, troubleOf)) findings.push(givenUp(situation, group));
-  findings.push(...wontComeBack(situation));
-  if (off.length > 0) {
+  for (const group of groupBy(failed, getFailureKey)) findings.push(reportFailedUnit(context, group));
+  findings.push(...checkDisabledAtBoot(context));
+  if (disabled.length > 0) {
     findings.push(
-      findingOf(
-        { kind: 'unit-failed-or-disabled', members: namesOf(off), says: { of: 'switched-off', by: switchOf(off) } },
-        { severity, evidence: off.map(unitEvidence), command: commandTo('status', situation.cluster) },
+      createFinding(
+        {
+          kind: 'unit-failed-or-disabled',
+          members: memberNames(disabled),
+          says: { of: 'switched-off', by: getDisabledComponent(disabled) },
+        },
+        { severity, evidence: disabled.map(unitEvidence), command: buildNextCommand('status', context.cluster) },
       ),
     );
   }
   return findings;
 }
 
-/** What is to be enabled again; null with both kinds, or a mask. */
-function switchOf(off: readonly ReachedView[]): 'snap' | 'sockets' | null {
-  if (off.every(({ facts }) => facts.snap?.disabled === true)) return 'snap';
-  const isPlain = off.every(({ facts }) => facts.snap?.disabled !== true && facts.unit?.unitFileState === 'disabled');
-  return isPlain ? 'sockets' : null;
+/** Returns what must be re-enabled on these members. Null if the members differ or the unit is masked. */
+function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 'sockets' | null {
+  if (disabled.every(({ facts }) => facts.snap?.disabled === true)) return 'snap';
+  const areSocketsDisabled = disabled.every(
+    ({ facts }) => facts.snap?.disabled !== true && facts.unit?.unitFileState === 'disabled',
+  );
+  return areSocketsDisabled ? 'sockets' : null;
 }
 
-/** It runs, and what would start it after a reboot is off: a service of a snap that has sockets is enabled and disabled with these. */
-function wontComeBack(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => isServing(view) && view.facts.unit?.unitFileState === 'disabled');
-  if (named.length === 0) return [];
+/**
+ * Reports online members whose LXD will not start after a reboot. A snap service that has sockets is enabled and
+ * disabled together with them.
+ */
+function checkDisabledAtBoot(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(
+    (node) => isMemberOnline(node) && node.facts.unit?.unitFileState === 'disabled',
+  );
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'unit-failed-or-disabled', members: namesOf(named), says: { of: 'not-after-reboot' } },
-      { severity: 'info', evidence: named.map(unitEvidence), command: commandTo('status', situation.cluster) },
+    createFinding(
+      { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'not-after-reboot' } },
+      { severity: 'info', evidence: affected.map(unitEvidence), command: buildNextCommand('status', context.cluster) },
     ),
   ];
 }
 
-function troubleOf(view: ReachedView): string {
-  const line = currentFatal(view);
-  return line === null ? '' : kindOfTrouble(line);
+function getFailureKey(node: ReachableMember): string {
+  const line = findCurrentFatal(node);
+  return line === null ? '' : getErrorKey(line);
 }
 
-/** systemd stopped trying; the newest failed start still says why. */
-function givenUp(situation: Situation, group: readonly ReachedView[]): Finding {
-  const line = group[0] === undefined ? null : currentFatal(group[0]);
-  const why = whyGivenUp(line);
-  return findingOf(
+/** Reports units that systemd has stopped restarting. The log of the last failed start still gives the cause. */
+function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMember[]): Finding {
+  const line = group[0] === undefined ? null : findCurrentFatal(group[0]);
+  const why = classifyUnitFailure(line);
+  return createFinding(
     {
       kind: 'unit-failed-or-disabled',
-      members: namesOf(group),
-      says: { of: 'given-up', why, line: line === null || why === 'unread' ? null : lineOf(line) },
+      members: memberNames(group),
+      says: { of: 'given-up', why, line: line === null || why === 'unread' ? null : toFailureLine(line) },
     },
     {
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
-      evidence: group.flatMap((view) => [unitEvidence(view), ...fatalEvidence(view)]),
-      // Where versions are the cause, a recovery corrects what the database records, and starts it again.
-      command: commandTo(
+      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      evidence: group.flatMap((node) => [unitEvidence(node), ...fatalEvidence(node)]),
+      // If version skew is the cause, a recovery corrects the recorded API extension counts and starts the service
+      // again.
+      command: buildNextCommand(
         why === 'versions' ? 'recover' : why === 'elsewhere' ? 'explain' : 'status',
-        situation.cluster,
+        context.cluster,
       ),
     },
   );
 }
 
-function whyGivenUp(line: LogFact | null): 'line' | 'versions' | 'elsewhere' | 'unread' {
-  if (line === null || isWrapper(line)) return 'unread';
-  if (!NAMED_ELSEWHERE.has(line.pattern)) return 'line';
+function classifyUnitFailure(line: LogFact | null): 'line' | 'versions' | 'elsewhere' | 'unread' {
+  if (line === null || isWrapperError(line)) return 'unread';
+  if (!PATTERNS_WITH_OWN_FINDING.has(line.pattern)) return 'line';
   return line.pattern === 'behind_fatal' ? 'versions' : 'elsewhere';
 }
 
-/** The process lives and does not restart, yet nobody answers on its socket. */
-function silentSocket(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter(({ facts, phase }) => {
+/** Reports daemons that are running and not restarting, but do not respond on their socket. */
+function checkUnresponsiveSocket(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts, phase }) => {
     const steady = facts.unit?.activeState === 'active' && facts.unit.restarts === facts.unit.restartsLater;
     return phase === 'unknown' && steady && facts.process !== null && facts.ready === 'no-answer';
   });
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'socket-missing', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'socket-missing', members: memberNames(affected), says: {} },
       {
-        severity: clusterWorks(situation) ? 'warning' : 'critical',
-        evidence: named.flatMap((view) => [
-          unitEvidence(view),
-          ...view.facts.failedParts.map((part) => snapEvidence(view, { shows: 'part', ...part })),
+        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        evidence: affected.flatMap((node) => [
+          unitEvidence(node),
+          ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
         ]),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** Fatal lines with a finding of their own. */
-const NAMED_ELSEWHERE: ReadonlySet<string> = new Set([
+/** Fatal log patterns that have a dedicated finding in another rule. */
+const PATTERNS_WITH_OWN_FINDING: ReadonlySet<string> = new Set([
   'behind_fatal',
   'schema_too_new',
   'schema_too_new_local',
   'inconsistent',
   'address_mismatch',
 ]);
-const RAFT: ReadonlySet<string> = new Set(['dqlite_start_failed', 'closed_segment']);
+const RAFT_ERROR_PATTERNS: ReadonlySet<string> = new Set(['dqlite_start_failed', 'closed_segment']);
 
-function otherCauses(situation: Situation): readonly Finding[] {
-  const failed = situation.reached.flatMap((view) => {
-    const line = currentFatal(view);
-    return line === null ? [] : [{ ...view, line }];
+function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
+  const failed = context.reached.flatMap((node) => {
+    const line = findCurrentFatal(node);
+    return line === null ? [] : [{ ...node, line }];
   });
-  const raft = failed.filter(({ line }) => RAFT.has(line.pattern));
-  const other = failed.filter((view) => {
-    const { line } = view;
-    if (view.phase !== 'crash-looping') return false;
-    // Without a cause beside it, "LXD failed to start" says nothing: such a member goes unexplained.
-    return !isWrapper(line) && !NAMED_ELSEWHERE.has(line.pattern) && !RAFT.has(line.pattern);
+  const raft = failed.filter(({ line }) => RAFT_ERROR_PATTERNS.has(line.pattern));
+  const other = failed.filter((node) => {
+    const { line } = node;
+    if (node.phase !== 'crash-looping') return false;
+    // "LXD failed to start" without a cause is not useful, so such a member is left to the fallback rule.
+    return (
+      !isWrapperError(line) && !PATTERNS_WITH_OWN_FINDING.has(line.pattern) && !RAFT_ERROR_PATTERNS.has(line.pattern)
+    );
   });
   return [
-    ...raftDamaged(situation, raft),
-    ...groupBy(other, ({ line }) => kindOfTrouble(line)).flatMap((group) => otherCause(situation, group)),
+    ...reportRaftDamage(context, raft),
+    ...groupBy(other, ({ line }) => getErrorKey(line)).flatMap((group) => reportOtherFailure(context, group)),
   ];
 }
 
-function raftDamaged(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
-  if (named.length === 0) return [];
-  const said = new Set(named.flatMap((view) => currentFatal(view) ?? []).map(saidIn));
+function reportRaftDamage(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  const errors = new Set(affected.flatMap((node) => findCurrentFatal(node) ?? []).map(getErrorText));
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'raft-damaged',
-        members: namesOf(named),
-        says: { said: said.size === 1 ? [...said].join('') : null },
+        members: memberNames(affected),
+        says: { said: errors.size === 1 ? [...errors].join('') : null },
       },
       {
         severity: 'critical',
-        evidence: named.flatMap(fatalEvidence),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.flatMap(fatalEvidence),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function otherCause(
-  situation: Situation,
-  group: readonly (ReachedView & { readonly line: LogFact })[],
+function reportOtherFailure(
+  context: DiagnosisContext,
+  group: readonly (ReachableMember & { readonly line: LogFact })[],
 ): readonly Finding[] {
   const line = group[0]?.line;
   if (line === undefined) return [];
   return [
-    findingOf(
-      { kind: 'crash-loop-other-cause', members: namesOf(group), says: { line: lineOf(line) } },
+    createFinding(
+      { kind: 'crash-loop-other-cause', members: memberNames(group), says: { line: toFailureLine(line) } },
       {
         severity: 'critical',
-        evidence: group.flatMap((view) => [...fatalEvidence(view), unitEvidence(view)]),
-        command: commandTo('status', situation.cluster),
+        evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-export function fatalEvidence(view: ReachedView): readonly Evidence[] {
-  const line = currentFatal(view);
-  return line === null ? [] : [logEvidence(view.member, line)];
+export function fatalEvidence(node: ReachableMember): readonly Evidence[] {
+  const line = findCurrentFatal(node);
+  return line === null ? [] : [logEvidence(node.member, line)];
 }

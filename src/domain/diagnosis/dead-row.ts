@@ -1,59 +1,67 @@
 /**
- * The row of a member that can't be asked holds the others back (`dead-row-blocks`): every member that answered has one count, and
- * the only rows that differ belong to members that did not answer. It is a claim about the row, not about the member.
+ * Rule for `dead-row-blocks`: the row of an unreachable member blocks the other members. It applies when all reachable
+ * members have the same API extension count and every row with a different count belongs to an unreachable member. The
+ * finding is about the row and does not claim that the member is dead.
  */
-import { type Finding, findingOf } from '../finding/finding.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { currentFatal, type Situation } from './situation.ts';
-import { anyServes, commonCount, comparedRows, effectiveCount, isDown, known } from './skew.ts';
-import { binaryEvidence, logEvidence, namesOf, rowEvidence } from './text.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { findCurrentFatal, type DiagnosisContext } from './situation.ts';
+import {
+  isAnyMemberOnline,
+  findCommonCount,
+  listComparedRows,
+  getEffectiveCount,
+  isMemberDown,
+  listMeasuredMembers,
+} from './skew.ts';
+import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './text.ts';
 
-export function deadRowRules(situation: Situation): readonly Finding[] {
-  const views = known(situation);
-  const common = commonCount(views);
-  const unseen = situation.members.filter((view) => !view.reachable);
-  if (common === null || views.length !== situation.reached.length) return [];
-  const odd = comparedRows(situation).filter((row) => row.apiExtensions !== common.extensions);
-  const owners = unseen.filter((view) => odd.some((row) => row.name === view.member));
-  if (owners.length === 0 || odd.some((row) => !isOf(row, unseen))) return [];
-  if (views.some((view) => effectiveCount(view) !== common.extensions)) return [];
-  const serves = anyServes(situation);
-  const held = views.filter(isDown);
-  const isHigher = odd.some((row) => row.apiExtensions > common.extensions);
-  const mayBeGivenUp = !serves && owners.length === 1;
+export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
+  const nodes = listMeasuredMembers(context);
+  const common = findCommonCount(nodes);
+  const unreachable = context.members.filter((node) => !node.reachable);
+  if (common === null || nodes.length !== context.reached.length) return [];
+  const differingRows = listComparedRows(context).filter((row) => row.apiExtensions !== common.extensions);
+  const owners = unreachable.filter((node) => differingRows.some((row) => row.name === node.member));
+  if (owners.length === 0 || differingRows.some((row) => !belongsToAny(row, unreachable))) return [];
+  if (nodes.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
+  const isAnyOnline = isAnyMemberOnline(context);
+  const blocked = nodes.filter(isMemberDown);
+  const isHigher = differingRows.some((row) => row.apiExtensions > common.extensions);
+  const canExclude = !isAnyOnline && owners.length === 1;
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'dead-row-blocks',
-        members: namesOf(owners),
+        members: memberNames(owners),
         says: {
-          recorded: odd.map((row) => row.apiExtensions),
+          recorded: differingRows.map((row) => row.apiExtensions),
           extensions: common.extensions,
-          held: namesOf(held),
-          isFatal: isHigher && !views.every((view) => view.hasFix === true),
-          mayBeGivenUp,
+          held: memberNames(blocked),
+          isFatal: isHigher && !nodes.every((node) => node.hasFix === true),
+          mayBeGivenUp: canExclude,
         },
       },
       {
-        severity: serves ? 'warning' : 'critical',
-        covers: namesOf([...owners, ...held]),
+        severity: isAnyOnline ? 'warning' : 'critical',
+        covers: memberNames([...owners, ...blocked]),
         evidence: [
-          ...rowEvidence(situation),
-          ...views.map(binaryEvidence),
-          ...held.flatMap((view) => {
-            const line = currentFatal(view);
-            return line === null ? [] : [logEvidence(view.member, line)];
+          ...rowEvidence(context),
+          ...nodes.map(binaryEvidence),
+          ...blocked.flatMap((node) => {
+            const line = findCurrentFatal(node);
+            return line === null ? [] : [logEvidence(node.member, line)];
           }),
         ],
-        command: mayBeGivenUp
-          ? commandTo('recover', situation.cluster, { strategy: 'unblock-dead-row' })
-          : commandTo('status', situation.cluster),
+        command: canExclude
+          ? buildNextCommand('recover', context.cluster, { strategy: 'unblock-dead-row' })
+          : buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function isOf(row: NodeRow, members: readonly { readonly member: string }[]): boolean {
+function belongsToAny(row: NodeRow, members: readonly { readonly member: string }[]): boolean {
   return members.some((one) => one.member === row.name);
 }

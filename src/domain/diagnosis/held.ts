@@ -1,55 +1,58 @@
-/** Another installation of Lockstep works on the cluster, or something lies where its marker would. Ours is no news. */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import type { MarkerFacts } from '../observation/observation.ts';
-import { commandTo } from '../finding/remediation.ts';
-import type { Situation } from './situation.ts';
-import { namesOf, snapEvidence } from './text.ts';
+/**
+ * Rules for lock files: another Lockstep installation has locked the cluster, or a member has an invalid lock file.
+ * This installation's own locks are not reported.
+ */
+import { type Finding, createFinding } from '../finding/finding.ts';
+import type { LockFacts } from '../observation/observation.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { DiagnosisContext } from './situation.ts';
+import { memberNames, snapEvidence } from './text.ts';
 
-type Held = Extract<MarkerFacts, { kind: 'held' }>;
+type HeldLock = Extract<LockFacts, { kind: 'held' }>;
 
-export const MARKER_PATH = '/var/snap/lxd/common/lockstep/marker';
+export const LOCK_FILE_PATH = '/var/snap/lxd/common/lockstep/marker';
 
-/** A marker that keeps us out: another's, before its deadline. */
-export function foreignMarker(marker: MarkerFacts | null): Held | null {
-  return marker?.kind === 'held' && !marker.isOurs && !marker.isOver ? marker : null;
+/** Returns the lock if it belongs to another installation and has not expired, otherwise null. */
+export function findForeignLock(lock: LockFacts | null): HeldLock | null {
+  return lock?.kind === 'held' && !lock.isOurs && !lock.isOver ? lock : null;
 }
 
-export function heldRules(situation: Situation): readonly Finding[] {
-  return [...heldElsewhere(situation), ...unreadable(situation)];
+export function lockRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkForeignLocks(context), ...checkInvalidLocks(context)];
 }
 
-function heldElsewhere(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const marker = foreignMarker(view.facts.marker);
-    return marker === null ? [] : [{ ...view, marker }];
+function checkForeignLocks(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const lock = findForeignLock(node.facts.marker);
+    return lock === null ? [] : [{ ...node, marker: lock }];
   });
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'held-elsewhere',
-        members: namesOf(named),
-        says: { cluster: situation.cluster, markers: named.map(({ marker }) => marker) },
+        members: memberNames(affected),
+        says: { cluster: context.cluster, markers: affected.map(({ marker }) => marker) },
       },
       {
         severity: 'warning',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'marker', marker: view.marker })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'marker', marker: node.marker })),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function unreadable(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter(({ facts }) => facts.marker?.kind === 'unreadable');
-  if (named.length === 0) return [];
+function checkInvalidLocks(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => facts.marker?.kind === 'unreadable');
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'marker-unreadable', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'marker-unreadable', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'no-marker' })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'no-marker' })),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

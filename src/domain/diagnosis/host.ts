@@ -1,159 +1,172 @@
-/** The hosts under LXD, as far as they decide whether a repair is safe: clocks, disk, LXCFS, and the cluster's own healing. */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { newestLine } from './log.ts';
-import { CLOCK_LIMIT_MS } from './reach.ts';
-import type { ReachedView, Situation } from './situation.ts';
-import { isServing } from './skew.ts';
-import { apiEvidence, logEvidence, namesOf } from './text.ts';
+/**
+ * Rules for host conditions that affect whether a recovery is safe: clock skew, disk space, LXCFS and LXD's cluster
+ * healing.
+ */
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { findNewestLine } from './log.ts';
+import { MAX_CLOCK_SKEW_MS } from './reach.ts';
+import type { ReachableMember, DiagnosisContext } from './situation.ts';
+import { isMemberOnline } from './skew.ts';
+import { apiEvidence, logEvidence, memberNames } from './text.ts';
 
-/** Backup, database and one more copy must fit. */
+/** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
-/** One raft segment is 8 MiB: below a few of them LXD itself stops writing. */
-const DISK_FLOOR_BYTES = 64 * 1024 * 1024;
+/** Minimum free space. A raft segment is 8 MiB, and LXD stops writing when there is no room for a few segments. */
+const MIN_FREE_BYTES = 64 * 1024 * 1024;
 const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
 
-export function hostRules(situation: Situation): readonly Finding[] {
-  return [...clockSkew(situation), ...diskLow(situation), ...lxcfsDead(situation), ...healingOn(situation)];
+export function hostRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkClockSkew(context), ...checkDiskSpace(context), ...checkLxcfs(context), ...checkHealing(context)];
 }
 
-interface Clocked extends ReachedView {
+interface MemberWithOffset extends ReachableMember {
   readonly offsetMs: number;
 }
 
-/** Members against each other first: that is what LXD's heartbeats compare. Then all of them against this machine. */
-function clockSkew(situation: Situation): readonly Finding[] {
-  const clocked = situation.reached.flatMap((view) =>
-    view.facts.clockOffsetMs === null ? [] : [{ ...view, offsetMs: view.facts.clockOffsetMs }],
+/**
+ * Compares the members' clocks with each other first, because LXD's heartbeats depend on that, and then with Lockstep's
+ * clock.
+ */
+function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const measured = context.reached.flatMap((node) =>
+    node.facts.clockOffsetMs === null ? [] : [{ ...node, offsetMs: node.facts.clockOffsetMs }],
   );
-  const among = outliers(clocked);
-  if (among.length > 0) return [clockFinding(situation, among, clocked, 'members')];
-  const here = clocked.filter((view) => Math.abs(view.offsetMs) > CLOCK_LIMIT_MS);
-  if (here.length > 0) return [clockFinding(situation, here, clocked, 'here')];
-  return logged(situation);
+  const skewedFromPeers = findClockOutliers(measured);
+  if (skewedFromPeers.length > 0) return [reportClockSkew(context, skewedFromPeers, measured, 'members')];
+  const skewedFromLockstep = measured.filter((node) => Math.abs(node.offsetMs) > MAX_CLOCK_SKEW_MS);
+  if (skewedFromLockstep.length > 0) return [reportClockSkew(context, skewedFromLockstep, measured, 'here')];
+  return checkLoggedClockSkew(context);
 }
 
-/** Those further than the limit from the middle; with no clear middle, everybody. */
-function outliers(clocked: readonly Clocked[]): readonly Clocked[] {
-  const offsets = clocked.map((view) => view.offsetMs).toSorted((a, b) => a - b);
+/**
+ * Returns the members whose clock offset is further than the limit from the median, or all members if there is no clear
+ * median.
+ */
+function findClockOutliers(measured: readonly MemberWithOffset[]): readonly MemberWithOffset[] {
+  const offsets = measured.map((node) => node.offsetMs).toSorted((a, b) => a - b);
   const spread = (offsets.at(-1) ?? 0) - (offsets[0] ?? 0);
-  if (spread <= CLOCK_LIMIT_MS) return [];
-  const middle = offsets[Math.floor((offsets.length - 1) / 2)] ?? 0;
-  const far = clocked.filter((view) => Math.abs(view.offsetMs - middle) > CLOCK_LIMIT_MS);
-  return clocked.length === 2 || far.length === 0 ? clocked : far;
+  if (spread <= MAX_CLOCK_SKEW_MS) return [];
+  const median = offsets[Math.floor((offsets.length - 1) / 2)] ?? 0;
+  const far = measured.filter((node) => Math.abs(node.offsetMs - median) > MAX_CLOCK_SKEW_MS);
+  return measured.length === 2 || far.length === 0 ? measured : far;
 }
 
-function clockFinding(
-  situation: Situation,
-  named: readonly Clocked[],
-  all: readonly Clocked[],
-  of: 'members' | 'here',
+function reportClockSkew(
+  context: DiagnosisContext,
+  affected: readonly MemberWithOffset[],
+  all: readonly MemberWithOffset[],
+  reference: 'members' | 'here',
 ): Finding {
-  const offsets = named.map(({ member, offsetMs }) => ({ member, offsetMs }));
-  return findingOf(
-    { kind: 'clock-skew', members: namesOf(named), says: { of, offsets } },
+  const offsets = affected.map(({ member, offsetMs }) => ({ member, offsetMs }));
+  return createFinding(
+    { kind: 'clock-skew', members: memberNames(affected), says: { of: reference, offsets } },
     {
       severity: 'warning',
-      evidence: all.map((view) => ({
-        member: view.member,
+      evidence: all.map((node) => ({
+        member: node.member,
         source: 'ssh',
-        at: view.observation.at,
-        says: { shows: 'clock', offsetMs: view.offsetMs },
+        at: node.observation.at,
+        says: { shows: 'clock', offsetMs: node.offsetMs },
       })),
-      command: commandTo('status', situation.cluster),
+      command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
-/** LXD noticed a difference by itself; measured, there is none any more or it could not be measured. */
-function logged(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const line = view.facts.clockOffsetMs === null ? newestLine(view.facts, ['time_skew']) : null;
-    return line === null ? [] : [{ ...view, line }];
+/** Reports clock skew that LXD has logged on members whose clock offset the probe could not measure. */
+function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const line = node.facts.clockOffsetMs === null ? findNewestLine(node.facts, ['time_skew']) : null;
+    return line === null ? [] : [{ ...node, line }];
   });
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'clock-skew', members: namesOf(named), says: { of: 'logged' } },
+    createFinding(
+      { kind: 'clock-skew', members: memberNames(affected), says: { of: 'logged' } },
       {
         severity: 'warning',
-        evidence: named.map(({ member, line }) => logEvidence(member, line)),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map(({ member, line }) => logEvidence(member, line)),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function diskLow(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const { disk } = view.facts;
+function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const { disk } = node.facts;
     if (disk === null) return [];
-    const needed = Math.max(DISK_FACTOR * disk.databaseBytes, DISK_FLOOR_BYTES);
-    return disk.freeBytes < needed ? [{ ...view, disk, needed }] : [];
+    const needed = Math.max(DISK_FACTOR * disk.databaseBytes, MIN_FREE_BYTES);
+    return disk.freeBytes < needed ? [{ ...node, disk, needed }] : [];
   });
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'disk-low',
-        members: namesOf(named),
-        says: { free: named.map(({ member, disk }) => ({ member, bytes: disk.freeBytes })), factor: DISK_FACTOR },
+        members: memberNames(affected),
+        says: { free: affected.map(({ member, disk }) => ({ member, bytes: disk.freeBytes })), factor: DISK_FACTOR },
       },
       {
-        severity: named.some((view) => view.disk.freeBytes < DISK_CRITICAL_BYTES) ? 'critical' : 'warning',
-        evidence: named.map((view) => ({
-          member: view.member,
+        severity: affected.some((node) => node.disk.freeBytes < DISK_CRITICAL_BYTES) ? 'critical' : 'warning',
+        evidence: affected.map((node) => ({
+          member: node.member,
           source: 'ssh',
-          at: view.observation.at,
+          at: node.observation.at,
           says: {
             shows: 'disk',
-            databaseBytes: view.disk.databaseBytes,
-            freeBytes: view.disk.freeBytes,
-            neededBytes: view.needed,
+            databaseBytes: node.disk.databaseBytes,
+            freeBytes: node.disk.freeBytes,
+            neededBytes: node.needed,
           },
         })),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** Containers that run need their LXCFS; its process was looked for and not found. */
-function lxcfsDead(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const { install, lxcfsPid, instances } = view.facts;
-    // Instances and LXCFS come from one look at the process table: instances known means that it was looked.
+/** Reports members that have running instances but no LXCFS process, which running containers need. */
+function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const { install, lxcfsPid, instances } = node.facts;
+    // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid
+    // means that it is not running.
     const count = instances?.running.length ?? 0;
-    return install === 'snap' && lxcfsPid === null && count > 0 ? [{ ...view, count }] : [];
+    return install === 'snap' && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
   });
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'lxcfs-dead', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'lxcfs-dead', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.map((view) => apiEvidence(view, { shows: 'no-lxcfs', instances: view.count })),
-        command: commandTo('explain', situation.cluster),
+        evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-/** Healing takes a crash-looping member for dead and may start its instances a second time elsewhere. */
-function healingOn(situation: Situation): readonly Finding[] {
-  const [healing] = situation.reached.flatMap((view) => {
-    const threshold = view.facts.settings?.healingThresholdS ?? 0;
-    return threshold > 0 ? [{ ...view, threshold }] : [];
+/**
+ * Warns about cluster healing, which treats a crash-looping member as dead and may start its instances a second time on
+ * another member.
+ */
+function checkHealing(context: DiagnosisContext): readonly Finding[] {
+  const [healing] = context.reached.flatMap((node) => {
+    const threshold = node.facts.settings?.healingThresholdS ?? 0;
+    return threshold > 0 ? [{ ...node, threshold }] : [];
   });
-  const away = situation.members.filter((view) => !isServing(view));
-  if (healing === undefined || away.length === 0) return [];
+  const offline = context.members.filter((node) => !isMemberOnline(node));
+  if (healing === undefined || offline.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'healing-on', members: namesOf(away), says: { thresholdS: healing.threshold } },
+    createFinding(
+      { kind: 'healing-on', members: memberNames(offline), says: { thresholdS: healing.threshold } },
       {
         severity: 'warning',
         evidence: [apiEvidence(healing, { shows: 'healing', thresholdS: healing.threshold })],
-        command: commandTo('recover', situation.cluster, { 'dry-run': true }),
+        command: buildNextCommand('recover', context.cluster, { 'dry-run': true }),
       },
     ),
   ];

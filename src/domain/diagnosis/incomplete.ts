@@ -1,132 +1,142 @@
 /**
- * What could not be read, where the rest can't be judged without it (`probe-incomplete`, `unknown-version`). Parts that fail by the
- * nature of the situation, such as the API of a daemon that waits, are no gap: only missing essentials count.
+ * Rules for essential facts that the probe could not read (`probe-incomplete`, `unknown-version`). Probe parts that are
+ * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
  */
-import { type Evidence, type Finding, findingOf, type Severity } from '../finding/finding.ts';
-import type { Part } from '../message-params/incomplete.ts';
-import type { Told } from '../message-params/index.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { databaseIsSilent } from './contradictions.ts';
+import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
+import type { EssentialPart } from '../message-params/incomplete.ts';
+import type { FindingData } from '../message-params/index.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { isDatabaseUnresponsive } from './contradictions.ts';
 import { fatalEvidence } from './daemon.ts';
 import { lacksQuorum } from './quorum.ts';
-import { disagreeingReads } from './rows.ts';
-import type { MemberView, ReachedView, Situation } from './situation.ts';
-import { anyServes, clusterWorks, isServing } from './skew.ts';
-import { apiEvidence, binaryEvidence, namesOf, rowEvidence, snapEvidence, sshEvidence } from './text.ts';
-import { standsAlone } from './membership.ts';
+import { listConflictingReads } from './rows.ts';
+import type { MemberContext, ReachableMember, DiagnosisContext } from './situation.ts';
+import { isAnyMemberOnline, isClusterOperational, isMemberOnline } from './skew.ts';
+import { apiEvidence, binaryEvidence, memberNames, rowEvidence, snapEvidence, sshEvidence } from './text.ts';
+import { isStandalone } from './membership.ts';
 
-export function incompleteRules(situation: Situation): readonly Finding[] {
+export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
   return [
-    ...garbled(situation),
-    ...busy(situation),
-    ...gaps(situation),
-    ...noTable(situation),
-    ...disagreement(situation),
-    ...unknownVersion(situation),
+    ...checkGarbledOutput(context),
+    ...checkBusyMembers(context),
+    ...checkMissingParts(context),
+    ...checkNodesTableRead(context),
+    ...checkConflictingReads(context),
+    ...checkUnknownVersion(context),
   ];
 }
 
-function garbled(situation: Situation): readonly Finding[] {
-  const named = situation.members.filter(
+function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(
     ({ observation }) =>
       observation.reach.kind === 'garbled' || (observation.reach.kind === 'answered' && observation.facts === null),
   );
-  const severity = clusterWorks(situation) ? 'warning' : 'critical';
-  return incomplete(situation, named, { of: 'garbled' }, { severity, evidence: named.map(sshEvidence) });
+  const severity = isClusterOperational(context) ? 'warning' : 'critical';
+  return reportIncomplete(context, affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
 }
 
-function busy(situation: Situation): readonly Finding[] {
-  const named = situation.members.filter(({ observation }) => observation.reach.kind === 'busy');
-  return incomplete(situation, named, { of: 'busy' }, { evidence: named.map(sshEvidence) });
+function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(({ observation }) => observation.reach.kind === 'busy');
+  return reportIncomplete(context, affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
 }
 
-/** Essential facts, and whether they are there. */
-const ESSENTIALS: readonly (readonly [Part, (view: ReachedView) => boolean])[] = [
-  ['snap', (view) => view.facts.snap !== null],
-  ['service', (view) => view.facts.unit !== null],
-  ['database', (view) => view.facts.leftovers !== null],
+/** The essential parts of a probe, each with a test for whether it was read. */
+const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => boolean])[] = [
+  ['snap', (node) => node.facts.snap !== null],
+  ['service', (node) => node.facts.unit !== null],
+  ['database', (node) => node.facts.leftovers !== null],
 ];
 
-function gaps(situation: Situation): readonly Finding[] {
-  const lacking = situation.reached
-    .filter((view) => view.facts.install === 'snap')
-    .map((view) => ({ ...view, lacks: ESSENTIALS.filter(([, has]) => !has(view)).map(([what]) => what) }))
-    .filter((view) => view.lacks.length > 0);
-  const parts = [...new Set(lacking.flatMap((view) => view.lacks))];
-  return incomplete(situation, lacking, { of: 'parts', parts }, { evidence: lacking.flatMap(failedEvidence) });
+function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
+  const incompleteMembers = context.reached
+    .filter((node) => node.facts.install === 'snap')
+    .map((node) => ({ ...node, lacks: ESSENTIALS.filter(([, has]) => !has(node)).map(([part]) => part) }))
+    .filter((node) => node.lacks.length > 0);
+  const parts = [...new Set(incompleteMembers.flatMap((node) => node.lacks))];
+  return reportIncomplete(
+    context,
+    incompleteMembers,
+    { of: 'parts', parts },
+    { evidence: incompleteMembers.flatMap(failedPartEvidence) },
+  );
 }
 
-function failedEvidence(view: ReachedView): readonly Evidence[] {
-  return view.facts.failedParts.map((part) => snapEvidence(view, { shows: 'part', ...part }));
+function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
+  return node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part }));
 }
 
-/** No table at all, or only a dump although somebody serves. */
-function noTable(situation: Situation): readonly Finding[] {
-  const clustered = situation.reached.filter((view) => view.facts.install === 'snap' && !standsAlone(view));
-  if (situation.rows?.source === 'live') return [];
-  const serving = clustered.filter(isServing);
-  if (lacksQuorum(situation) || databaseIsSilent(situation)) return [];
-  if (situation.rows !== null && serving.length === 0) return [];
-  const named = serving.length > 0 ? serving : clustered;
-  return incomplete(
-    situation,
-    named,
-    { of: 'table', hasCopy: situation.rows !== null },
+/**
+ * Reports that the nodes table could not be read at all, or only from a dump on disk even though a member is online.
+ */
+function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
+  const clustered = context.reached.filter((node) => node.facts.install === 'snap' && !isStandalone(node));
+  if (context.rows?.source === 'live') return [];
+  const online = clustered.filter(isMemberOnline);
+  if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
+  if (context.rows !== null && online.length === 0) return [];
+  const affected = online.length > 0 ? online : clustered;
+  return reportIncomplete(
+    context,
+    affected,
+    { of: 'table', hasCopy: context.rows !== null },
     {
-      severity: anyServes(situation) ? 'warning' : 'critical',
-      evidence: named.flatMap((view) => [...failedEvidence(view), ...fatalEvidence(view)]),
+      severity: isAnyMemberOnline(context) ? 'warning' : 'critical',
+      evidence: affected.flatMap((node) => [...failedPartEvidence(node), ...fatalEvidence(node)]),
     },
   );
 }
 
-/** Members read the table within the same seconds; different content means that it was changing, or that there are two of them. */
-function disagreement(situation: Situation): readonly Finding[] {
-  const others = disagreeingReads(situation.observation, situation.rows);
-  const named = situation.members.filter(
-    (view) => view.member === situation.rows?.member || others.some((one) => one.member === view.member),
+/**
+ * Members read the nodes table within seconds of each other. Different contents mean that the table was changing, or
+ * that there are two separate databases.
+ */
+function checkConflictingReads(context: DiagnosisContext): readonly Finding[] {
+  const others = listConflictingReads(context.observation, context.rows);
+  const affected = context.members.filter(
+    (node) => node.member === context.rows?.member || others.some((one) => one.member === node.member),
   );
   const evidence = [
-    ...rowEvidence(situation),
+    ...rowEvidence(context),
     ...others.flatMap((other) =>
-      rowEvidence({ ...situation, rows: other }, other.rows).map((one) => ({ ...one, member: other.member })),
+      rowEvidence({ ...context, rows: other }, other.rows).map((one) => ({ ...one, member: other.member })),
     ),
   ];
-  return incomplete(situation, others.length === 0 ? [] : named, { of: 'tables-differ' }, { evidence });
+  return reportIncomplete(context, others.length === 0 ? [] : affected, { of: 'tables-differ' }, { evidence });
 }
 
-function unknownVersion(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => view.facts.install === 'snap' && view.installed === null);
-  if (named.length === 0) return [];
+function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'snap' && node.installed === null);
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'unknown-version', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'unknown-version', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.flatMap((view) => [binaryEvidence(view), ...otherFacts(view)]),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function otherFacts(view: ReachedView): readonly Evidence[] {
-  const { api } = view.facts;
+function runningVersionEvidence(node: ReachableMember): readonly Evidence[] {
+  const { api } = node.facts;
   return api === null
     ? []
-    : [apiEvidence(view, { shows: 'running-version', extensions: api.extensions.length, version: api.version })];
+    : [apiEvidence(node, { shows: 'running-version', extensions: api.extensions.length, version: api.version })];
 }
 
-function incomplete(
-  situation: Situation,
-  named: readonly MemberView[],
-  says: Told<'probe-incomplete'>['says'],
+function reportIncomplete(
+  context: DiagnosisContext,
+  affected: readonly MemberContext[],
+  params: FindingData<'probe-incomplete'>['says'],
   { severity = 'warning', evidence }: { readonly severity?: Severity; readonly evidence: readonly Evidence[] },
 ): readonly Finding[] {
-  if (named.length === 0) return [];
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'probe-incomplete', members: namesOf(named), says },
-      { severity, evidence, command: commandTo('status', situation.cluster) },
+    createFinding(
+      { kind: 'probe-incomplete', members: memberNames(affected), says: params },
+      { severity, evidence, command: buildNextCommand('status', context.cluster) },
     ),
   ];
 }

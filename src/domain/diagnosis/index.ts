@@ -1,90 +1,94 @@
 /**
- * From an observation to findings: pure, total, and never more certain than the facts. The rules live beside this file, one group
- * each; this one only gathers, sorts, and says `in-step` when no rule had anything to say.
+ * Turns a cluster observation into findings. The diagnosis is pure and claims nothing that the facts do not support.
+ * Each group of rules has its own file in this folder. This module runs them, sorts their findings, and reports
+ * `in-step` (healthy) if there are none.
  */
-import { traitsOf } from '../finding/finding-kinds.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, sortFindings } from '../finding/finding.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { withOpenWays } from '../planner/resolve-remediation.ts';
-import { changeRules } from './changes.ts';
+import { resolveRemediations } from '../planner/resolve-remediation.ts';
+import { snapChangeRules } from './changes.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
 import { deadRowRules } from './dead-row.ts';
-import { heldRules } from './held.ts';
+import { lockRules } from './held.ts';
 import { hostRules } from './host.ts';
 import { incompleteRules } from './incomplete.ts';
 import { inventoryRules } from './inventory.ts';
-import { latentRules } from './latent.ts';
+import { latentSkewRules } from './latent.ts';
 import { leftoverRules } from './leftovers.ts';
 import { membershipRules } from './membership.ts';
-import { mixedRules } from './mixed.ts';
+import { mixedVersionRules } from './mixed.ts';
 import { quorumRules } from './quorum.ts';
-import { reachRules } from './reach.ts';
+import { connectivityRules } from './reach.ts';
 import { schemaRules } from './schema.ts';
-import { currentFatal, type MemberView, type Situation, situationOf } from './situation.ts';
+import { findCurrentFatal, type MemberContext, type DiagnosisContext, buildDiagnosisContext } from './situation.ts';
 import { snapRules } from './snap.ts';
-import { staleRules } from './stale.ts';
-import { namesOf } from './text.ts';
+import { staleCountRules } from './stale.ts';
+import { memberNames } from './text.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
-import { unexplainedDown } from './unexplained.ts';
-import { inStep, besidesInStep } from './in-step.ts';
+import { checkUnexplainedOffline } from './unexplained.ts';
+import { reportHealthy, markOtherwiseHealthy } from './in-step.ts';
 import { isSkewFailure } from './log.ts';
 
 export type { Diagnosis } from './types.ts';
 
-type Rule = (situation: Situation) => readonly Finding[];
+type Rule = (context: DiagnosisContext) => readonly Finding[];
 
 const RULES: readonly Rule[] = [
-  staleRules,
-  mixedRules,
-  latentRules,
+  staleCountRules,
+  mixedVersionRules,
+  latentSkewRules,
   schemaRules,
   deadRowRules,
   inventoryRules,
   membershipRules,
-  reachRules,
+  connectivityRules,
   quorumRules,
   contradictionRules,
   daemonRules,
   leftoverRules,
-  heldRules,
-  changeRules,
+  lockRules,
+  snapChangeRules,
   snapRules,
   hostRules,
   incompleteRules,
 ];
 
-/** Never throws; the same observation always gives the same answer. */
+/** Diagnoses a cluster. Deterministic, and never throws. */
 export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
-  const situation = situationOf(observation, releases);
-  const found = RULES.flatMap((rule) => rule(situation));
-  const all = [...found, ...unexplainedDown(situation, explainedBy(situation, found))];
+  const context = buildDiagnosisContext(observation, releases);
+  const ruleFindings = RULES.flatMap((rule) => rule(context));
+  const all = [...ruleFindings, ...checkUnexplainedOffline(context, getExplainedMembers(context, ruleFindings))];
   const diagnosis = {
-    findings: sortFindings(all.length === 0 ? [inStep(situation)] : all),
-    rows: situation.rows,
-    members: situation.members.map(assessmentOf),
+    findings: sortFindings(all.length === 0 ? [reportHealthy(context)] : all),
+    rows: context.rows,
+    members: context.members.map(toAssessment),
   };
-  const open = withOpenWays({ observation, diagnosis, releases });
-  return { ...diagnosis, findings: besidesInStep(open) };
+  const withRemediations = resolveRemediations({ observation, diagnosis, releases });
+  return { ...diagnosis, findings: markOtherwiseHealthy(withRemediations) };
 }
 
 /**
- * Members that some finding accounts for. Whom a story of versions only covers is explained by it where versions hold that member up; what
- * is no story explains nobody but those that it says it covers.
+ * Returns the members whose state is explained by a finding. A root-cause finding explains its own members, plus the
+ * members in its `covers` list that are blocked by version skew. Any other finding explains only the members in its
+ * `covers` list.
  */
-function explainedBy(situation: Situation, found: readonly Finding[]): ReadonlySet<string> {
-  const held = namesOf(
-    situation.reached.filter((view) => view.phase === 'waiting' || isSkewFailure(currentFatal(view))),
+function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly Finding[]): ReadonlySet<string> {
+  const blockedBySkew = memberNames(
+    context.reached.filter((node) => node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node))),
   );
   return new Set(
-    found.flatMap(({ kind, members, covers = [] }) =>
-      traitsOf(kind).role !== 'story' ? covers : [...members, ...covers.filter((one) => held.includes(one))],
+    ruleFindings.flatMap(({ kind, members, covers = [] }) =>
+      getFindingTraits(kind).role !== 'story'
+        ? covers
+        : [...members, ...covers.filter((one) => blockedBySkew.includes(one))],
     ),
   );
 }
 
-function assessmentOf(view: MemberView): MemberAssessment {
-  const { observation: _, ...assessment } = view;
+function toAssessment(node: MemberContext): MemberAssessment {
+  const { observation: _, ...assessment } = node;
   return assessment;
 }

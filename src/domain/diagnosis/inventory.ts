@@ -1,123 +1,135 @@
 /**
- * Whether the configuration, the table, and what each host says of itself are about the same members (`inventory-mismatch`,
- * `own-row-missing`). The row of a member carries its cluster address, which may differ from the SSH host: names are compared with
- * names, cluster addresses with cluster addresses. Without a table nothing is compared with it.
+ * Rules that check whether the configuration, the nodes table and each host's own identity describe the same members
+ * (`inventory-mismatch`, `raft-node-left-over`, `own-row-missing`). A row holds the member's cluster address, which may
+ * differ from its SSH host, so names are compared only with names and cluster addresses only with cluster addresses.
+ * Comparisons with the table are skipped if it could not be read.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
-import type { Misfit } from '../message-params/membership.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { goesByOldName } from './contradictions.ts';
-import { currentFatal, type MemberView, type ReachedView, type Situation } from './situation.ts';
-import { apiEvidence, logEvidence, namesOf, rowEvidence, sshEvidence } from './text.ts';
+import type { InventoryMismatch } from '../message-params/membership.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { usesOldName } from './contradictions.ts';
+import { findCurrentFatal, type MemberContext, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence } from './text.ts';
 
-export function inventoryRules(situation: Situation): readonly Finding[] {
-  return [...mismatch(situation), ...strangeRaft(situation), ...ownRowMissing(situation)];
+export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
 }
 
-/** One thing that does not fit, and what shows it. */
-interface Shown {
-  readonly misfit: Misfit;
+/** An inventory mismatch and the evidence for it. */
+interface MismatchWithEvidence {
+  readonly mismatch: InventoryMismatch;
   readonly evidence: readonly Evidence[];
 }
 
-function mismatch(situation: Situation): readonly Finding[] {
-  const misfits = [
-    ...sameHost(situation),
-    ...sameAddress(situation),
-    ...otherNames(situation),
-    ...otherAddresses(situation),
-    ...missingRows(situation),
-    ...strangeRows(situation),
-    ...otherCertificates(situation),
+function checkInventory(context: DiagnosisContext): readonly Finding[] {
+  const mismatches = [
+    ...findDuplicateHosts(context),
+    ...findDuplicateAddresses(context),
+    ...findNameMismatches(context),
+    ...findAddressMismatches(context),
+    ...findMissingRows(context),
+    ...findUnknownRows(context),
+    ...findCertificateMismatches(context),
   ];
-  if (misfits.length === 0) return [];
-  const odd = misfits.flatMap(({ misfit }) => (misfit.of === 'unknown-rows' ? [] : misfit.members));
-  const named = situation.members.filter(({ member }) => odd.includes(member));
+  if (mismatches.length === 0) return [];
+  const mismatched = mismatches.flatMap(({ mismatch }) => (mismatch.of === 'unknown-rows' ? [] : mismatch.members));
+  const affected = context.members.filter(({ member }) => mismatched.includes(member));
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'inventory-mismatch',
-        members: namesOf(named),
-        says: { misfits: misfits.map(({ misfit }) => misfit), isOldCopy: situation.rows?.source === 'disk' },
+        members: memberNames(affected),
+        says: { misfits: mismatches.map(({ mismatch }) => mismatch), isOldCopy: context.rows?.source === 'disk' },
       },
       {
         severity: 'critical',
-        evidence: misfits.flatMap(({ evidence }) => evidence),
-        command: commandTo('status', situation.cluster),
+        evidence: mismatches.flatMap(({ evidence }) => evidence),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function sameHost(situation: Situation): readonly Shown[] {
-  const groups = duplicates(
-    situation.members,
-    (view) => `${view.observation.host.toLowerCase()} ${view.observation.port}`,
+function findDuplicateHosts(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const groups = findDuplicates(
+    context.members,
+    (memberContext) => `${memberContext.observation.host.toLowerCase()} ${memberContext.observation.port}`,
   );
   return groups.map((group) => ({
-    misfit: { of: 'same-host', members: namesOf(group) },
-    evidence: group.map((view) => ({
-      member: view.member,
+    mismatch: { of: 'same-host', members: memberNames(group) },
+    evidence: group.map((memberContext) => ({
+      member: memberContext.member,
       source: 'ssh' as const,
       at: null,
-      says: { shows: 'configured-host', host: view.observation.host, port: view.observation.port },
+      says: { shows: 'configured-host', host: memberContext.observation.host, port: memberContext.observation.port },
     })),
   }));
 }
 
-/** Two ways to one host: both answers give the same cluster address. */
-function sameAddress(situation: Situation): readonly Shown[] {
-  const groups = duplicates(situation.reached, (view) => addressKey(view.facts.clusterAddress));
+/** Finds configured members that are really the same host, because they report the same cluster address. */
+function findDuplicateAddresses(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const groups = findDuplicates(context.reached, (memberContext) =>
+    normalizeAddress(memberContext.facts.clusterAddress),
+  );
   return groups.map((group) => ({
-    misfit: { of: 'same-address', members: namesOf(group) },
-    evidence: group.flatMap((view) => ownAddressEvidence(view)),
+    mismatch: { of: 'same-address', members: memberNames(group) },
+    evidence: group.flatMap((memberContext) => ownAddressEvidence(memberContext)),
   }));
 }
 
-/** The member's own name: of its daemon, else of its local raft list, against the configured one. */
-function otherNames(situation: Situation): readonly Shown[] {
-  return situation.reached.flatMap((view) => {
-    const own = ownName(view);
-    if (own === null || own === view.member || goesByOldName(situation, view)) return [];
+/**
+ * Compares each configured name with the name that the member reports, from its API or else from its local raft node
+ * list.
+ */
+function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  return context.reached.flatMap((memberContext) => {
+    const reported = getReportedName(memberContext);
+    if (reported === null || reported === memberContext.member || usesOldName(context, memberContext)) return [];
     return [
       {
-        misfit: { of: 'other-name', members: [view.member] },
-        evidence: [apiEvidence(view, { shows: 'other-name', configured: view.member, name: own }), sshEvidence(view)],
+        mismatch: { of: 'other-name', members: [memberContext.member] },
+        evidence: [
+          apiEvidence(memberContext, { shows: 'other-name', configured: memberContext.member, name: reported }),
+          sshEvidence(memberContext),
+        ],
       },
     ];
   });
 }
 
-function ownName(view: ReachedView): string | null {
-  const { api, clusterAddress, raft } = view.facts;
+function getReportedName(memberContext: ReachableMember): string | null {
+  const { api, clusterAddress, raft } = memberContext.facts;
   if (api?.clustered === true && api.serverName !== null && api.serverName !== '') return api.serverName;
-  const key = addressKey(clusterAddress);
-  const name = key === null ? null : (raft?.find((node) => addressKey(node.address) === key)?.name ?? null);
+  const key = normalizeAddress(clusterAddress);
+  const name =
+    key === null ? null : (raft?.find((raftNode) => normalizeAddress(raftNode.address) === key)?.name ?? null);
   return name === '' ? null : name;
 }
 
-/** The row of its name has another address than the member itself: swapped, or moved. */
-function otherAddresses(situation: Situation): readonly Shown[] {
-  return situation.reached.flatMap((view) => {
-    const own = addressKey(view.facts.clusterAddress);
-    const { row } = view;
-    if (own === null || row === null || addressKey(row.address) === own) return [];
-    const holder = situation.rows?.rows.find((one) => addressKey(one.address) === own);
-    // An address that stands in no row at all is own-row-missing.
-    if (holder === undefined) return [];
+/**
+ * Finds members whose address is recorded in another member's row, for example because addresses were swapped or moved.
+ */
+function findAddressMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  return context.reached.flatMap((memberContext) => {
+    const reported = normalizeAddress(memberContext.facts.clusterAddress);
+    const { row } = memberContext;
+    if (reported === null || row === null || normalizeAddress(row.address) === reported) return [];
+    const addressRow = context.rows?.rows.find((one) => normalizeAddress(one.address) === reported);
+    // An address that is in no row at all is reported as `own-row-missing`.
+    if (addressRow === undefined) return [];
     return [
       {
-        misfit: { of: 'other-address', members: [view.member] },
+        mismatch: { of: 'other-address', members: [memberContext.member] },
         evidence: [
-          ...ownAddressEvidence(view),
+          ...ownAddressEvidence(memberContext),
           {
-            member: view.member,
+            member: memberContext.member,
             source: 'row' as const,
-            at: situation.rows?.at ?? null,
+            at: context.rows?.at ?? null,
             says: {
               shows: 'row-addresses' as const,
-              rows: [row, holder].map(({ name, address }) => ({ name, address })),
+              rows: [row, addressRow].map(({ name, address }) => ({ name, address })),
             },
           },
         ],
@@ -126,134 +138,160 @@ function otherAddresses(situation: Situation): readonly Shown[] {
   });
 }
 
-function missingRows(situation: Situation): readonly Shown[] {
-  const rows = situation.rows;
+function findMissingRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const rows = context.rows;
   if (rows === null) return [];
-  const named = situation.members.filter((view) => view.row === null);
-  if (named.length === 0) return [];
+  const affected = context.members.filter((memberContext) => memberContext.row === null);
+  if (affected.length === 0) return [];
   return [
     {
-      misfit: { of: 'no-row', members: namesOf(named) },
-      evidence: rowEvidence(situation, rows.rows),
+      mismatch: { of: 'no-row', members: memberNames(affected) },
+      evidence: rowEvidence(context, rows.rows),
     },
   ];
 }
 
-function strangeRows(situation: Situation): readonly Shown[] {
-  const rows = strangers(situation);
+function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const rows = listUnconfiguredRows(context);
   if (rows.length === 0) return [];
   return [
     {
-      misfit: { of: 'unknown-rows', rows: rows.length },
-      evidence: rowEvidence(situation, rows),
+      mismatch: { of: 'unknown-rows', rows: rows.length },
+      evidence: rowEvidence(context, rows),
     },
   ];
 }
 
-/** Rows whose name is not configured. A pending one is of a member that is still joining. */
-function strangers(situation: Situation): readonly NodeRow[] {
-  const configured = new Set<string>(situation.members.map((view) => view.member));
-  return (situation.rows?.rows ?? []).filter((row) => row.state !== 'pending' && !configured.has(row.name));
+/**
+ * Returns the rows whose name is not in the configuration. Pending rows are ignored because those members are still
+ * joining.
+ */
+function listUnconfiguredRows(context: DiagnosisContext): readonly NodeRow[] {
+  const configured = new Set<string>(context.members.map((memberContext) => memberContext.member));
+  return (context.rows?.rows ?? []).filter((row) => row.state !== 'pending' && !configured.has(row.name));
 }
 
-/** A raft node without a row still counts: compared on the member whose live table was read, others may lag behind. */
-function strangeRaft(situation: Situation): readonly Finding[] {
-  const rows = situation.rows;
-  const reader = situation.reached.find((view) => view.member === rows?.member);
+/**
+ * Reports raft nodes that have no row in the nodes table but are still part of the raft configuration. Only the raft
+ * list of the member that supplied the live table is used, because the lists of other members may lag.
+ */
+function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
+  const rows = context.rows;
+  const reader = context.reached.find((memberContext) => memberContext.member === rows?.member);
   if (rows === null || rows.source !== 'live' || reader === undefined) return [];
-  const known = new Set(rows.rows.map((row) => addressKey(row.address)));
-  const ghosts = (reader.facts.raft ?? []).filter((node) => !known.has(addressKey(node.address)));
-  if (ghosts.length === 0) return [];
-  const hasVote = ghosts.some(({ role }) => role === 'voter');
+  const rowAddresses = new Set(rows.rows.map((row) => normalizeAddress(row.address)));
+  const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(normalizeAddress(raftNode.address)));
+  if (orphans.length === 0) return [];
+  const hasVote = orphans.some(({ role }) => role === 'voter');
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'raft-node-left-over',
         members: [reader.member],
-        says: { addresses: ghosts.map(({ address }) => address), hasVote },
+        says: { addresses: orphans.map(({ address }) => address), hasVote },
       },
       {
         severity: hasVote ? 'critical' : 'warning',
-        evidence: ghosts.map((node) => ({
+        evidence: orphans.map((raftNode) => ({
           member: reader.member,
           source: 'row' as const,
           at: rows.at,
-          says: { shows: 'raft-node', id: node.id, address: node.address, role: node.role },
+          says: { shows: 'raft-node', id: raftNode.id, address: raftNode.address, role: raftNode.role },
         })),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** Every member of a cluster has the cluster's own certificate: another one belongs to another cluster, whatever names and addresses say. */
-function otherCertificates(situation: Situation): readonly Shown[] {
-  const holders = situation.reached.filter((view) => view.facts.clusterCertificate !== null);
-  const groups = [...new Set(holders.map((view) => view.facts.clusterCertificate))].map((one) =>
-    holders.filter((view) => view.facts.clusterCertificate === one),
+/**
+ * All members of a cluster share the cluster certificate. A member with a different certificate belongs to another
+ * cluster, even if its name and address match.
+ */
+function findCertificateMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const withCertificate = context.reached.filter((memberContext) => memberContext.facts.clusterCertificate !== null);
+  const groups = [...new Set(withCertificate.map((memberContext) => memberContext.facts.clusterCertificate))].map(
+    (one) => withCertificate.filter((memberContext) => memberContext.facts.clusterCertificate === one),
   );
   if (groups.length < 2) return [];
-  const most = Math.max(...groups.map((group) => group.length));
-  const largest = groups.filter((group) => group.length === most);
-  const odd = largest.length > 1 ? holders : groups.filter((group) => group !== largest[0]).flat();
+  const largestSize = Math.max(...groups.map((group) => group.length));
+  const largest = groups.filter((group) => group.length === largestSize);
+  const mismatched = largest.length > 1 ? withCertificate : groups.filter((group) => group !== largest[0]).flat();
   return [
     {
-      misfit: { of: odd.length === holders.length ? 'certificates' : 'other-certificate', members: namesOf(odd) },
-      evidence: holders.map((view) =>
-        apiEvidence(view, { shows: 'certificate', hash: view.facts.clusterCertificate ?? '' }),
+      mismatch: {
+        of: mismatched.length === withCertificate.length ? 'certificates' : 'other-certificate',
+        members: memberNames(mismatched),
+      },
+      evidence: withCertificate.map((memberContext) =>
+        apiEvidence(memberContext, { shows: 'certificate', hash: memberContext.facts.clusterCertificate ?? '' }),
       ),
     },
   ];
 }
 
-/** `UPDATE nodes … WHERE address = own` would touch no row: the daemon can't start, whatever the versions are. */
-function ownRowMissing(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => failsOnAddress(view) || addressNowhere(situation, view));
-  if (named.length === 0) return [];
+/**
+ * Reports members whose address is in no row. LXD's `UPDATE nodes … WHERE address = ?` then matches nothing, and the
+ * daemon cannot start regardless of its version.
+ */
+function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(
+    (memberContext) => failsOnAddress(memberContext) || isAddressUnrecorded(context, memberContext),
+  );
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'own-row-missing', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'own-row-missing', members: memberNames(affected), says: {} },
       {
         severity: 'critical',
-        evidence: named.flatMap((view) => [...ownAddressEvidence(view), ...addressFailure(view)]),
-        command: commandTo('explain', situation.cluster),
+        evidence: affected.flatMap((memberContext) => [
+          ...ownAddressEvidence(memberContext),
+          ...addressFailureEvidence(memberContext),
+        ]),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-function failsOnAddress(view: ReachedView): boolean {
-  return currentFatal(view)?.pattern === 'address_mismatch';
+function failsOnAddress(memberContext: ReachableMember): boolean {
+  return findCurrentFatal(memberContext)?.pattern === 'address_mismatch';
 }
 
-function addressFailure(view: ReachedView): readonly Evidence[] {
-  const line = currentFatal(view);
-  return line !== null && failsOnAddress(view) ? [logEvidence(view.member, line)] : [];
+function addressFailureEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const line = findCurrentFatal(memberContext);
+  return line !== null && failsOnAddress(memberContext) ? [logEvidence(memberContext.member, line)] : [];
 }
 
-function addressNowhere(situation: Situation, view: ReachedView): boolean {
-  const own = addressKey(view.facts.clusterAddress);
-  const { rows } = situation;
-  if (own === null || rows === null || rows.source !== 'live' || view.facts.clustered === false) return false;
-  return rows.rows.every((row) => addressKey(row.address) !== own);
+function isAddressUnrecorded(context: DiagnosisContext, memberContext: ReachableMember): boolean {
+  const reported = normalizeAddress(memberContext.facts.clusterAddress);
+  const { rows } = context;
+  if (reported === null || rows === null || rows.source !== 'live' || memberContext.facts.clustered === false)
+    return false;
+  return rows.rows.every((row) => normalizeAddress(row.address) !== reported);
 }
 
-function ownAddressEvidence(view: ReachedView): readonly Evidence[] {
-  const address = view.facts.clusterAddress;
-  return address === null ? [] : [apiEvidence(view, { shows: 'own-address', address })];
+function ownAddressEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const address = memberContext.facts.clusterAddress;
+  return address === null ? [] : [apiEvidence(memberContext, { shows: 'own-address', address })];
 }
 
-/** LXD's default port is added where none is given; null for none at all. */
-function addressKey(address: string | null): string | null {
+/**
+ * Normalizes an address for comparison: lowercase, with LXD's default port if it has none. Returns null for a missing
+ * or empty address.
+ */
+function normalizeAddress(address: string | null): string | null {
   if (address === null || address === '') return null;
   const text = address.toLowerCase();
   return /(?:^[^:]+|\]):\d+$/.test(text) ? text : `${text}:8443`;
 }
 
-function duplicates<View extends MemberView>(
-  views: readonly View[],
-  key: (view: View) => string | null,
-): readonly (readonly View[])[] {
-  const keys = [...new Set(views.map(key))].filter((one) => one !== null);
-  return keys.map((one) => views.filter((view) => key(view) === one)).filter((group) => group.length > 1);
+function findDuplicates<T extends MemberContext>(
+  members: readonly T[],
+  key: (memberContext: T) => string | null,
+): readonly (readonly T[])[] {
+  const keys = [...new Set(members.map(key))].filter((one) => one !== null);
+  return keys
+    .map((one) => members.filter((memberContext) => key(memberContext) === one))
+    .filter((group) => group.length > 1);
 }

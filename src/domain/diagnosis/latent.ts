@@ -1,122 +1,141 @@
 /**
- * Skew that does not show yet: a serving daemon whose own count is not the one in its row (`latent-skew`), and a daemon that runs
- * another binary than the next start will (`running-differs-from-installed`). Both look green until something restarts.
+ * Rules for version skew that has no visible effect yet: an online daemon whose API extension count differs from its
+ * row (`latent-skew`), and a daemon that runs a different binary than its next start will
+ * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
  */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { runsInstalled } from './binary.ts';
-import { missingNames } from './extensions.ts';
-import { currentFatal, type ReachedView, type Situation } from './situation.ts';
-import { isServing } from './skew.ts';
-import { binaryEvidence, namesOf, rowEvidence, runningEvidence, snapEvidence } from './text.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { runsInstalledBinary } from './binary.ts';
+import { listMissingExtensions } from './extensions.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isMemberOnline } from './skew.ts';
+import { binaryEvidence, memberNames, rowEvidence, runningEvidence, snapEvidence } from './text.ts';
 import { isSkewFailure } from './log.ts';
 
-export function latentRules(situation: Situation): readonly Finding[] {
-  return [...latentSkew(situation), ...runningDiffers(situation), ...orphans(situation)];
+export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkLatentSkew(context), ...checkRunningBinary(context), ...checkOrphanProcesses(context)];
 }
 
-/** Only a live table can accuse a serving daemon: a dump may be older than its last start. */
-function latentSkew(situation: Situation): readonly Finding[] {
-  if (situation.rows?.source !== 'live') return [];
-  const wrong = situation.reached.filter((view) => isServing(view) && rowGap(view) !== 0);
-  if (wrong.length === 0) return [];
-  const shown = wrong.flatMap((view) => (view.row === null ? [] : [view.row]));
+/**
+ * Compares online daemons with their rows. This requires a live read of the nodes table, because a dump may predate a
+ * daemon's last start.
+ */
+function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
+  if (context.rows?.source !== 'live') return [];
+  const skewed = context.reached.filter((node) => isMemberOnline(node) && getRowCountGap(node) !== 0);
+  if (skewed.length === 0) return [];
+  const skewedRows = skewed.flatMap((node) => (node.row === null ? [] : [node.row]));
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'latent-skew',
-        members: namesOf(wrong),
+        members: memberNames(skewed),
         says: {
-          counts: wrong.map((view) => ({
-            member: view.member,
-            runs: ownCount(view) ?? 0,
-            recorded: view.row?.apiExtensions ?? 0,
+          counts: skewed.map((node) => ({
+            member: node.member,
+            runs: getDaemonCount(node) ?? 0,
+            recorded: node.row?.apiExtensions ?? 0,
           })),
-          isRowLow: wrong.some((view) => rowGap(view) > 0),
-          held: namesOf(situation.reached.filter(isHeldBack)),
+          isRowLow: skewed.some((node) => getRowCountGap(node) > 0),
+          held: memberNames(context.reached.filter(isBlockedBySkew)),
         },
       },
       {
         severity: 'critical',
-        covers: namesOf(situation.reached),
-        evidence: [...wrong.flatMap(runningEvidence), ...rowEvidence(situation, shown), ...wrong.map(binaryEvidence)],
-        extensionsMissing: latentMissing(situation, wrong),
-        command: commandTo('recover', situation.cluster),
+        covers: memberNames(context.reached),
+        evidence: [
+          ...skewed.flatMap(runningEvidence),
+          ...rowEvidence(context, skewedRows),
+          ...skewed.map(binaryEvidence),
+        ],
+        extensionsMissing: listLatentMissingExtensions(context, skewed),
+        command: buildNextCommand('recover', context.cluster),
       },
     ),
   ];
 }
 
-/** Its start has ended, or waits, at the rows of the others. */
-function isHeldBack(view: ReachedView): boolean {
-  return view.phase === 'waiting' || isSkewFailure(currentFatal(view));
+/** Returns whether the member's start is waiting or has failed because of the other members' rows. */
+function isBlockedBySkew(node: ReachableMember): boolean {
+  return node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node));
 }
 
-/** What the daemon counts for rows and checks; null when unknown. */
-function ownCount(view: ReachedView): number | null {
-  return view.running === null ? null : view.running.extensions + (view.facts.extensionBump ?? 0);
+/**
+ * Returns the API extension count that the running daemon uses for its row and for version checks, or null if unknown.
+ */
+function getDaemonCount(node: ReachableMember): number | null {
+  return node.running === null ? null : node.running.extensions + (node.facts.extensionBump ?? 0);
 }
 
-/** Above 0: it runs more than its row says. 0 when equal, or when either is unknown. */
-function rowGap(view: ReachedView): number {
-  const own = ownCount(view);
-  // A pending row is written by the member that lets the new one join.
-  if (own === null || view.row === null || view.row.state === 'pending') return 0;
-  return own - view.row.apiExtensions;
+/** Returns the daemon's API extension count minus the count in its row, or 0 if either is unknown. */
+function getRowCountGap(node: ReachableMember): number {
+  const count = getDaemonCount(node);
+  // A pending row is written by the member that accepts the join, not by the joining member.
+  if (count === null || node.row === null || node.row.state === 'pending') return 0;
+  return count - node.row.apiExtensions;
 }
 
-/** Names that the lowest other member lacks against the highest of these. */
-function latentMissing(situation: Situation, wrong: readonly ReachedView[]): readonly string[] {
-  const highest = Math.max(...wrong.map((view) => view.running?.extensions ?? 0));
-  const lower = situation.reached.find((view) => (view.installed?.extensions ?? highest) < highest);
-  return lower === undefined ? [] : missingNames(situation, lower, highest);
+/**
+ * Returns the API extensions that the newest of the skewed daemons has and the first member with an older binary lacks.
+ */
+function listLatentMissingExtensions(context: DiagnosisContext, skewed: readonly ReachableMember[]): readonly string[] {
+  const highest = Math.max(...skewed.map((node) => node.running?.extensions ?? 0));
+  const older = context.reached.find((node) => (node.installed?.extensions ?? highest) < highest);
+  return older === undefined ? [] : listMissingExtensions(context, older, highest);
 }
 
-function runningDiffers(situation: Situation): readonly Finding[] {
-  const wrong = situation.reached.filter((view) => view.facts.unit?.activeState !== 'inactive' && differs(view));
-  if (wrong.length === 0) return [];
-  const countsDiffer = wrong.some((view) => view.running?.extensions !== view.installed?.extensions);
+function checkRunningBinary(context: DiagnosisContext): readonly Finding[] {
+  const skewed = context.reached.filter(
+    (node) => node.facts.unit?.activeState !== 'inactive' && runsDifferentBinary(node),
+  );
+  if (skewed.length === 0) return [];
+  const countsDiffer = skewed.some((node) => node.running?.extensions !== node.installed?.extensions);
   return [
-    findingOf(
-      { kind: 'running-differs-from-installed', members: namesOf(wrong), says: { of: 'replaced', countsDiffer } },
+    createFinding(
+      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'replaced', countsDiffer } },
       {
         severity: 'warning',
-        evidence: wrong.flatMap((view) => [...runningEvidence(view), binaryEvidence(view)]),
-        command: commandTo('explain', situation.cluster),
+        evidence: skewed.flatMap((node) => [...runningEvidence(node), binaryEvidence(node)]),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-/** Another executable, or the same path with another count (replaced in place). */
-function differs(view: ReachedView): boolean {
-  const same = runsInstalled(view.facts);
-  if (same === false) return true;
-  const running = view.facts.process?.extensions ?? null;
-  return running !== null && view.installed?.source === 'binary' && running !== view.installed.extensions;
+/**
+ * Returns whether the daemon runs a different executable than the installed one, or the same path with a different API
+ * extension count (replaced in place).
+ */
+function runsDifferentBinary(node: ReachableMember): boolean {
+  const isInstalledBinary = runsInstalledBinary(node.facts);
+  if (isInstalledBinary === false) return true;
+  const running = node.facts.process?.extensions ?? null;
+  return running !== null && node.installed?.source === 'binary' && running !== node.installed.extensions;
 }
 
-/** A process that the unit does not know of: systemd neither stops nor restarts it. */
-function orphans(situation: Situation): readonly Finding[] {
-  const wrong = situation.reached.filter((view) => {
-    const state = view.facts.unit?.activeState;
-    return (state === 'inactive' || state === 'failed') && view.facts.process !== null;
+/**
+ * Reports LXD processes that run while their unit is inactive or failed. systemd will neither stop nor restart them.
+ */
+function checkOrphanProcesses(context: DiagnosisContext): readonly Finding[] {
+  const skewed = context.reached.filter((node) => {
+    const state = node.facts.unit?.activeState;
+    return (state === 'inactive' || state === 'failed') && node.facts.process !== null;
   });
-  if (wrong.length === 0) return [];
+  if (skewed.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'running-differs-from-installed', members: namesOf(wrong), says: { of: 'orphan' } },
+    createFinding(
+      { kind: 'running-differs-from-installed', members: memberNames(skewed), says: { of: 'orphan' } },
       {
         severity: 'critical',
-        evidence: wrong.map((view) =>
-          snapEvidence(view, {
+        evidence: skewed.map((node) =>
+          snapEvidence(node, {
             shows: 'orphan',
-            active: view.facts.unit?.activeState ?? '',
-            pid: view.facts.process?.pid ?? 0,
-            exe: view.facts.process?.exe ?? null,
+            active: node.facts.unit?.activeState ?? '',
+            pid: node.facts.process?.pid ?? 0,
+            exe: node.facts.process?.exe ?? null,
           }),
         ),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

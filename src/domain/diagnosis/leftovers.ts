@@ -1,110 +1,125 @@
-/** Things that somebody left on a member and that change what its next start does: patch files, recovery tarballs, other binaries. */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { isRecent, newestLine } from './log.ts';
-import { memberNow, type ReachedView, type Situation } from './situation.ts';
-import { logEvidence, namesOf, snapEvidence } from './text.ts';
+/**
+ * Rules for leftovers on a member that change what its next start does: patch files, recovery tarballs, an `lxd.debug`
+ * binary and an artificially raised API extension count.
+ */
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { isRecentLine, findNewestLine } from './log.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { logEvidence, memberNames, snapEvidence } from './text.ts';
 
-export function leftoverRules(situation: Situation): readonly Finding[] {
-  return [...patches(situation), ...tarballs(situation), ...debugBinary(situation), ...bump(situation)];
+export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkPatchFiles(context),
+    ...checkRecoveryTarballs(context),
+    ...checkDebugBinary(context),
+    ...checkExtensionBump(context),
+  ];
 }
 
-function patches(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => hasPatch(view.facts.leftovers) && !isOfClusterEdit(view));
-  if (named.length === 0) return [];
+function checkPatchFiles(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => hasPatch(node.facts.leftovers) && !hasClusterEditPatch(node));
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'patch-left-over', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'patch-left-over', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.flatMap(patchEvidence),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.flatMap(patchEvidence),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** `lxd cluster edit` writes a patch file of its own, which gives the rows their new addresses at the next start. */
-function isOfClusterEdit({ facts }: ReachedView): boolean {
+/**
+ * Recognizes the patch file written by `lxd cluster edit`, which updates the addresses in the nodes table at the next
+ * start.
+ */
+function hasClusterEditPatch({ facts }: ReachableMember): boolean {
   return (
     /^\s*UPDATE nodes SET address\s*=/i.test(facts.leftovers?.patchGlobal ?? '') && facts.leftovers?.patchLocal !== true
   );
 }
 
-function hasPatch(leftovers: ReachedView['facts']['leftovers']): boolean {
+function hasPatch(leftovers: ReachableMember['facts']['leftovers']): boolean {
   return leftovers !== null && (leftovers.patchGlobal !== null || leftovers.patchLocal);
 }
 
-function patchEvidence(view: ReachedView): readonly Evidence[] {
-  const { leftovers } = view.facts;
+function patchEvidence(node: ReachableMember): readonly Evidence[] {
+  const { leftovers } = node.facts;
   if (leftovers === null) return [];
   return [
     ...(leftovers.patchGlobal === null
       ? []
-      : [snapEvidence(view, { shows: 'patch-file', text: leftovers.patchGlobal })]),
-    ...(leftovers.patchLocal ? [snapEvidence(view, { shows: 'file', name: 'patch.local.sql' })] : []),
+      : [snapEvidence(node, { shows: 'patch-file', text: leftovers.patchGlobal })]),
+    ...(leftovers.patchLocal ? [snapEvidence(node, { shows: 'file', name: 'patch.local.sql' })] : []),
   ];
 }
 
-function tarballs(situation: Situation): readonly Finding[] {
-  const lying = (view: ReachedView): boolean => view.facts.leftovers?.recoveryTarball === true;
-  const consuming = (view: ReachedView): Evidence | null => {
-    const line = view.phase === 'serving' ? null : newestLine(view.facts, ['recovery_tarball']);
-    return line !== null && isRecent(line, memberNow(view.observation)) ? logEvidence(view.member, line) : null;
+function checkRecoveryTarballs(context: DiagnosisContext): readonly Finding[] {
+  const hasTarball = (node: ReachableMember): boolean => node.facts.leftovers?.recoveryTarball === true;
+  const findTarballLogEvidence = (node: ReachableMember): Evidence | null => {
+    const line = node.phase === 'serving' ? null : findNewestLine(node.facts, ['recovery_tarball']);
+    return line !== null && isRecentLine(line, getMemberTime(node.observation)) ? logEvidence(node.member, line) : null;
   };
-  const named = situation.reached.filter((view) => lying(view) || consuming(view) !== null || isOfClusterEdit(view));
-  if (named.length === 0) return [];
+  const affected = context.reached.filter(
+    (node) => hasTarball(node) || findTarballLogEvidence(node) !== null || hasClusterEditPatch(node),
+  );
+  if (affected.length === 0) return [];
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'recovery-tarball',
-        members: namesOf(named),
+        members: memberNames(affected),
         says: {
-          edited: namesOf(named.filter(isOfClusterEdit)),
-          isIdle: situation.reached.every(({ phase }) => phase === 'stopped'),
+          edited: memberNames(affected.filter(hasClusterEditPatch)),
+          isIdle: context.reached.every(({ phase }) => phase === 'stopped'),
         },
       },
       {
         severity: 'warning',
-        evidence: named.flatMap((view) => {
-          const line = consuming(view);
+        evidence: affected.flatMap((node) => {
+          const line = findTarballLogEvidence(node);
           return [
-            ...(lying(view) ? [snapEvidence(view, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
-            ...(isOfClusterEdit(view) ? patchEvidence(view) : []),
+            ...(hasTarball(node) ? [snapEvidence(node, { shows: 'file', name: 'lxd_recovery_db.tar.gz' })] : []),
+            ...(hasClusterEditPatch(node) ? patchEvidence(node) : []),
             ...(line === null ? [] : [line]),
           ];
         }),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function debugBinary(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => view.facts.leftovers?.lxdDebug === true);
-  if (named.length === 0) return [];
+function checkDebugBinary(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.leftovers?.lxdDebug === true);
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'lxd-debug', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'lxd-debug', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'lxd-debug', exe: view.facts.process?.exe ?? null })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'lxd-debug', exe: node.facts.process?.exe ?? null }),
+        ),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function bump(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => (view.facts.extensionBump ?? 0) !== 0);
-  if (named.length === 0) return [];
+function checkExtensionBump(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => (node.facts.extensionBump ?? 0) !== 0);
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'extension-bump-env', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'extension-bump-env', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'bump', count: view.facts.extensionBump ?? 0 })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'bump', count: node.facts.extensionBump ?? 0 })),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

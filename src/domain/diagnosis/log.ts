@@ -1,161 +1,202 @@
 /**
- * Which recognised log lines belong to the present situation. LXD's log is appended to for days, so an old fatal line proves
- * nothing; and one failed start is logged several times (LXD's log, the journal, generic wrappers around the cause), so the
- * lines of one attempt are weighed together. Times are the member's own; no clock here.
+ * Selects the recognized log lines that describe a member's current state. LXD's log spans days, so an old fatal line
+ * proves nothing. A single failed start is also logged several times (in LXD's log, in the journal, and in generic
+ * wrapper errors), so the lines of one start attempt are evaluated together. All times are on the member's clock.
  */
 import type { LogFact, MemberFacts } from '../observation/observation.ts';
 
-/** Lines that only a daemon writes which has come up: whatever failed before them is over (lxd-facts §1, §3). */
-const CAME_UP = new Set(['notify_failed', 'out_of_date', 'auto_update']);
+/** Patterns that only a successfully started daemon logs. Any failure logged before them is resolved. */
+const STARTED_PATTERNS = new Set(['notify_failed', 'out_of_date', 'auto_update']);
 
-/** Wrappers: they say that a start failed, not why. */
-const WRAPPERS = new Set(['daemon_start_failed', 'global_db_failed', 'snap_failed']);
+/** Generic wrapper errors, which report that a start failed but not why. */
+const WRAPPER_PATTERNS = new Set(['daemon_start_failed', 'global_db_failed', 'snap_failed']);
 
-/** The leader of the database ended under a start: that start says nothing of its own cause. Crash-looping members do that to each other. */
-export const LEADER_ENDED = 'leader_ended';
+/**
+ * Pattern for a start that failed because the database leader exited. It does not reveal the member's own problem:
+ * crash-looping members cause this error in each other.
+ */
+export const LEADER_EXITED = 'leader_ended';
 
-/** The same while another voter is known to fail the version check, which explains the lost leader. Set by `lost-leader.ts`. */
+/**
+ * Pattern for a start that lost the database leader while another voter is known to fail the version check, which
+ * explains the loss. Assigned by `lost-leader.ts`.
+ */
 export const PEER_BEHIND = 'peer_behind';
 
-const FATAL = new Set(['fatal', 'fatal_refuse']);
+const FATAL_SEVERITIES = new Set(['fatal', 'fatal_refuse']);
 
-/** Fatal for another command than the start of the daemon. */
-const NOT_OF_A_START = new Set(['join_mismatch']);
+/** Patterns that are fatal for some other command, not for the daemon's start. */
+const NON_STARTUP_PATTERNS = new Set(['join_mismatch']);
 
 export const WAITING_FOR_VERSIONS: readonly string[] = ['ahead_wait_old', 'misaligned_wait_new'];
 export const WAITING_FOR_LEADER: readonly string[] = ['no_leader', 'connecting_global_db', 'dqlite_attempt', 'cli_tx'];
 
-/** An error that no pattern knows. */
-const TROUBLE = 'trouble';
+/** Severity of an error line that matches no known pattern. */
+const UNRECOGNIZED_ERROR = 'trouble';
 
-/** Between two starts: the unit was started, or its restart scheduled. */
-const MARKS = new Set(['start_begins', 'systemd_restart']);
+/** Patterns that separate start attempts: the unit was started, or systemd scheduled a restart. */
+const START_BOUNDARIES = new Set(['start_begins', 'systemd_restart']);
 
-/** Without a mark between them, lines of one failed start lie within this time, in ms. */
-const ATTEMPT_MS = 5_000;
+/** If the log has no start boundaries, lines within this window are treated as one start attempt. */
+const ATTEMPT_WINDOW_MS = 5_000;
 
-/** A failed start further back than this is not the present one, in ms. */
+/** A failed start older than this is not considered current. */
 const RECENT_MS = 15 * 60_000;
 
-/** Lines after the last one that proves a successful start; all of them when none does. Oldest first. */
-function currentLog(facts: MemberFacts): readonly LogFact[] {
+/**
+ * Returns the log from the last line that proves a successful start, or the whole log if there is no such line. Oldest
+ * first.
+ */
+function getCurrentLog(facts: MemberFacts): readonly LogFact[] {
   let from = 0;
   facts.log.forEach((line, index) => {
-    if (CAME_UP.has(line.pattern)) from = index;
+    if (STARTED_PATTERNS.has(line.pattern)) from = index;
   });
   return facts.log.slice(from);
 }
 
-/** The newest line of one of these patterns, in the present situation. */
-export function newestLine(facts: MemberFacts, patterns: readonly string[]): LogFact | null {
-  return newestOf(currentLog(facts).filter((line) => patterns.includes(line.pattern)));
+/** Returns the newest line that matches one of the patterns, ignoring lines from before the last successful start. */
+export function findNewestLine(facts: MemberFacts, patterns: readonly string[]): LogFact | null {
+  return pickNewestLine(getCurrentLog(facts).filter((line) => patterns.includes(line.pattern)));
 }
 
 /**
- * The line that says best why the newest failed start failed; null when no fatal line is current. A wrapper without a cause of its own is
- * returned only when nothing more exact stands beside it. Where the leader ended under that start, the one before it is asked.
+ * Returns the line that best explains the newest failed start, or null if there is no current fatal line. A wrapper
+ * error without a cause is returned only if there is nothing more specific. If that start failed because the database
+ * leader exited, the previous attempt is examined instead.
  */
-export function newestFatal(facts: MemberFacts): LogFact | null {
-  return causeIn(currentLog(facts));
+export function findNewestFatal(facts: MemberFacts): LogFact | null {
+  return findCause(getCurrentLog(facts));
 }
 
-function causeIn(log: readonly LogFact[]): LogFact | null {
-  const last = newestOf(log.filter(isFatal));
+function findCause(log: readonly LogFact[]): LogFact | null {
+  const last = pickNewestLine(log.filter(isFatal));
   if (last === null) return null;
-  const attempt = attemptOf(log, last);
-  const cause = causeOfAttempt(attempt) ?? last;
+  const attempt = getAttemptLines(log, last);
+  const cause = findAttemptCause(attempt) ?? last;
   if (!isLostLeader(cause)) return cause;
-  const earlier = causeIn(log.filter((line) => !attempt.includes(line)));
-  return earlier !== null && isRecent(earlier, cause.at) && !isWrapper(earlier) ? earlier : cause;
+  const earlier = findCause(log.filter((line) => !attempt.includes(line)));
+  return earlier !== null && isRecentLine(earlier, cause.at) && !isWrapperError(earlier) ? earlier : cause;
 }
 
 function isLostLeader({ pattern }: LogFact): boolean {
-  return pattern === LEADER_ENDED || pattern === PEER_BEHIND;
+  return pattern === LEADER_EXITED || pattern === PEER_BEHIND;
 }
 
-/** The start failed because of version skew: on its own version check, or because another voter's failure took the leader away. */
+/**
+ * The start failed because of version skew: either in the member's own version check, or because another voter failed
+ * that check and the database leader was lost.
+ */
 export function isSkewFailure(line: LogFact | null): boolean {
   return line?.pattern === 'behind_fatal' || line?.pattern === PEER_BEHIND;
 }
 
-/** A line about the local schema reads like one about the global schema: it goes first. */
-function causeOfAttempt(attempt: readonly LogFact[]): LogFact | null {
+/**
+ * Picks the line that gives the cause of one start attempt. A local schema error takes precedence because its text also
+ * resembles a global schema error.
+ */
+function findAttemptCause(attempt: readonly LogFact[]): LogFact | null {
   const fatal = attempt.filter(isFatal);
-  const causes = fatal.filter((line) => !WRAPPERS.has(line.pattern));
-  const ended = new Set(fatal.filter((line) => WRAPPERS.has(line.pattern)).map((line) => line.text));
+  const causes = fatal.filter((line) => !WRAPPER_PATTERNS.has(line.pattern));
+  const wrapperTexts = new Set(fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern)).map((line) => line.text));
   return (
     causes.find((line) => line.pattern === 'schema_too_new_local') ??
-    newestOf(causes.filter((line) => ended.has(line.text) || line.text.includes('Error: '))) ??
-    firstOfNewest(causes) ??
-    newestOf(fatal.filter((line) => !isWrapper(line))) ??
-    attempt.find((line) => line.severity === TROUBLE) ??
+    pickNewestLine(causes.filter((line) => wrapperTexts.has(line.text) || line.text.includes('Error: '))) ??
+    findFirstOfNewestPattern(causes) ??
+    pickNewestLine(fatal.filter((line) => !isWrapperError(line))) ??
+    attempt.find((line) => line.severity === UNRECOGNIZED_ERROR) ??
     null
   );
 }
 
-/** Of a member that is known to fail, and whose log has no line that is known as fatal: the first trouble of its newest start. */
-export function newestTrouble(facts: MemberFacts): LogFact | null {
-  const log = currentLog(facts);
-  const last = newestOf(log.filter((line) => line.severity === TROUBLE));
-  return last === null ? null : (attemptOf(log, last).find((line) => line.severity === TROUBLE) ?? last);
+/**
+ * Returns the first unrecognized error of the newest start attempt. This is the fallback for a failing member whose log
+ * has no known fatal line.
+ */
+export function findUnrecognizedError(facts: MemberFacts): LogFact | null {
+  const log = getCurrentLog(facts);
+  const last = pickNewestLine(log.filter((line) => line.severity === UNRECOGNIZED_ERROR));
+  return last === null
+    ? null
+    : (getAttemptLines(log, last).find((line) => line.severity === UNRECOGNIZED_ERROR) ?? last);
 }
 
-/** A launcher complains more than once: its first word is the cause. */
-function firstOfNewest(causes: readonly LogFact[]): LogFact | null {
-  const last = newestOf(causes);
+/**
+ * Returns the first line with the same pattern as the newest line. A launcher may log several errors, and the first one
+ * is the cause.
+ */
+function findFirstOfNewestPattern(causes: readonly LogFact[]): LogFact | null {
+  const last = pickNewestLine(causes);
   return causes.find((line) => line.pattern === last?.pattern) ?? null;
 }
 
 export function isFatal(line: LogFact): boolean {
-  return FATAL.has(line.severity) && !NOT_OF_A_START.has(line.pattern);
+  return FATAL_SEVERITIES.has(line.severity) && !NON_STARTUP_PATTERNS.has(line.pattern);
 }
 
-/** Lines of the start that `last` belongs to: since the newest mark before it, else within a few seconds. */
-function attemptOf(log: readonly LogFact[], last: LogFact): readonly LogFact[] {
-  const end = latest(last);
-  const marks = log.flatMap((line) => (MARKS.has(line.pattern) && line.at !== null && line.at <= end ? [line.at] : []));
-  const isMarked = log.some((line) => MARKS.has(line.pattern));
-  const begin = marks.length > 0 ? Math.max(...marks) : isMarked ? 0 : end - ATTEMPT_MS;
+/**
+ * Returns the lines of the start attempt that contains `last`: those since the preceding start boundary, or within a
+ * few seconds if the log has no boundaries.
+ */
+function getAttemptLines(log: readonly LogFact[], last: LogFact): readonly LogFact[] {
+  const end = getLatestPossibleTime(last);
+  const boundaries = log.flatMap((line) =>
+    START_BOUNDARIES.has(line.pattern) && line.at !== null && line.at <= end ? [line.at] : [],
+  );
+  const hasBoundaries = log.some((line) => START_BOUNDARIES.has(line.pattern));
+  const begin = boundaries.length > 0 ? Math.max(...boundaries) : hasBoundaries ? 0 : end - ATTEMPT_WINDOW_MS;
   return log.filter(
-    (line) => line.at === null || last.at === null || (latest(line) >= begin && line.at <= end + ATTEMPT_MS),
+    (line) =>
+      line.at === null ||
+      last.at === null ||
+      (getLatestPossibleTime(line) >= begin && line.at <= end + ATTEMPT_WINDOW_MS),
   );
 }
 
-/** LXD's own log has whole seconds: the line may be almost one younger than it says. */
-function latest(line: LogFact): number {
+/**
+ * Returns the latest time at which the line can have been written. lxd.log has whole-second timestamps, so the real
+ * time may be up to 999 ms later.
+ */
+function getLatestPossibleTime(line: LogFact): number {
   const at = line.at ?? 0;
   return line.source === 'lxd.log' && at % 1000 === 0 ? at + 999 : at;
 }
 
-/** When the process that runs now was started, as its log has it; null when the log does not reach back so far. */
-export function startedAt(facts: MemberFacts): number | null {
-  return newestOf(facts.log.filter((line) => line.pattern === 'start_begins'))?.at ?? null;
+/**
+ * Returns the start time of the current daemon process according to the log, or null if the log does not go back that
+ * far.
+ */
+export function findDaemonStartTime(facts: MemberFacts): number | null {
+  return pickNewestLine(facts.log.filter((line) => line.pattern === 'start_begins'))?.at ?? null;
 }
 
-/** What a daemon that is not ready says it waits for; null when it does not say. */
-export function waitsFor(facts: MemberFacts): 'versions' | 'leader' | null {
-  const line = newestLine(facts, [...WAITING_FOR_VERSIONS, ...WAITING_FOR_LEADER]);
+/** Returns what a daemon that is not ready is waiting for according to its log, or null if the log does not say. */
+export function getWaitReason(facts: MemberFacts): 'versions' | 'leader' | null {
+  const line = findNewestLine(facts, [...WAITING_FOR_VERSIONS, ...WAITING_FOR_LEADER]);
   if (line === null) return null;
   return WAITING_FOR_VERSIONS.includes(line.pattern) ? 'versions' : 'leader';
 }
 
-/** Whether a failed start belongs to the present; `now` is on the member's clock, null when it is not known. */
-export function isRecent(line: LogFact, now: number | null): boolean {
+/**
+ * Returns whether the line is recent enough to describe the current state. `now` is on the member's clock. A line
+ * counts as recent if either time is unknown.
+ */
+export function isRecentLine(line: LogFact, now: number | null): boolean {
   return line.at === null || now === null || now - line.at <= RECENT_MS;
 }
 
-/** It says that a start failed, not why. */
-export function isWrapper(line: LogFact): boolean {
-  return isLostLeader(line) || (WRAPPERS.has(line.pattern) && line.said === null);
+/** Returns whether the line reports only that a start failed, without the cause. */
+export function isWrapperError(line: LogFact): boolean {
+  return isLostLeader(line) || (WRAPPER_PATTERNS.has(line.pattern) && line.said === null);
 }
 
-/** Whether `a` was written after `b`, by time where both have one, else by place in the log. */
-export function isAfter(facts: MemberFacts, a: LogFact, b: LogFact): boolean {
+/** Returns whether `a` was logged after `b`: by timestamp if both have one, otherwise by position in the log. */
+export function isLoggedAfter(facts: MemberFacts, a: LogFact, b: LogFact): boolean {
   if (a.at !== null && b.at !== null && a.at !== b.at) return a.at > b.at;
   return facts.log.indexOf(a) > facts.log.indexOf(b);
 }
 
-export function newestOf(lines: readonly LogFact[]): LogFact | null {
+export function pickNewestLine(lines: readonly LogFact[]): LogFact | null {
   let best: LogFact | null = null;
   for (const line of lines) {
     if (best === null || line.at === null || best.at === null || line.at >= best.at) best = line;

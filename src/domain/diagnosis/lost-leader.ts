@@ -1,15 +1,15 @@
 /**
- * Voters that exit on the version check take the database leader with them, and any member's start can then fail with a database error.
- * Such an error is a consequence of the version skew, not a cause. It is relabelled before any rule reads the logs, so that the verdict
- * does not depend on which failure a probe happens to see last.
+ * When a voter exits on the version check, the database can lose its leader, and any member's start can then fail with
+ * a database error. Such an error is a consequence of the version skew, not a separate cause. This module relabels it
+ * before any rule reads the logs, so that the diagnosis does not depend on which failure a probe happens to see last.
  */
 import type { ClusterObservation, LogFact, MemberFacts, MemberObservation } from '../observation/observation.ts';
-import { isFatal, isRecent, LEADER_ENDED, newestFatal, PEER_BEHIND } from './log.ts';
+import { isFatal, isRecentLine, LEADER_EXITED, findNewestFatal, PEER_BEHIND } from './log.ts';
 
-/** What dqlite reports when the leader goes away during a transaction, or before one. */
+/** Errors that dqlite reports when the leader is lost before or during a transaction. */
 const LOST_LEADER = /: (?:no more rows available|not an error|no available dqlite leader server found)\b/;
 
-export function explainLostLeader(observation: ClusterObservation): ClusterObservation {
+export function relabelLostLeaderErrors(observation: ClusterObservation): ClusterObservation {
   const behind = observation.members.filter(failsVersionCheck);
   const members = observation.members.map((one) =>
     one.facts !== null && behind.some((other) => other !== one) ? { ...one, facts: relabel(one.facts) } : one,
@@ -19,8 +19,8 @@ export function explainLostLeader(observation: ClusterObservation): ClusterObser
 
 function failsVersionCheck({ facts, at, reach }: MemberObservation): boolean {
   if (reach.kind !== 'answered' || facts === null || facts.ready === 'ready' || !mayBeVoter(facts)) return false;
-  const cause = newestFatal(relabel(facts));
-  return cause?.pattern === 'behind_fatal' && isRecent(cause, at + (facts.clockOffsetMs ?? 0));
+  const cause = findNewestFatal(relabel(facts));
+  return cause?.pattern === 'behind_fatal' && isRecentLine(cause, at + (facts.clockOffsetMs ?? 0));
 }
 
 function mayBeVoter({ raft, clusterAddress }: MemberFacts): boolean {
@@ -29,10 +29,10 @@ function mayBeVoter({ raft, clusterAddress }: MemberFacts): boolean {
 }
 
 function relabel(facts: MemberFacts): MemberFacts {
-  const log = facts.log.map((line) => (followsLostLeader(line) ? { ...line, pattern: PEER_BEHIND } : line));
+  const log = facts.log.map((line) => (isLostLeaderError(line) ? { ...line, pattern: PEER_BEHIND } : line));
   return { ...facts, log };
 }
 
-function followsLostLeader(line: LogFact): boolean {
-  return line.pattern === LEADER_ENDED || (isFatal(line) && LOST_LEADER.test(line.text));
+function isLostLeaderError(line: LogFact): boolean {
+  return line.pattern === LEADER_EXITED || (isFatal(line) && LOST_LEADER.test(line.text));
 }

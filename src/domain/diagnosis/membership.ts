@@ -1,123 +1,126 @@
 /**
- * What a member is to the cluster: without LXD, without the snap, without a cluster, evacuated, or still joining. Taken from the
- * host's own answer, or from the state in its row.
+ * Rules for cluster membership: a member has no LXD, has an LXD that is not the snap, is not clustered, is evacuated or
+ * is still joining. The facts come from the host's probe output or from the state in its row.
  */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
-import type { ReachedView, Situation } from './situation.ts';
-import { clusterWorks, isServing } from './skew.ts';
-import { apiEvidence, namesOf, rowEvidence, snapEvidence } from './text.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { ReachableMember, DiagnosisContext } from './situation.ts';
+import { isClusterOperational, isMemberOnline } from './skew.ts';
+import { apiEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
 
-export function membershipRules(situation: Situation): readonly Finding[] {
+export function membershipRules(context: DiagnosisContext): readonly Finding[] {
   return [
-    ...lxdMissing(situation),
-    ...notASnap(situation),
-    ...notClustered(situation),
-    ...evacuated(situation),
-    ...pending(situation),
+    ...checkLxdMissing(context),
+    ...checkNotSnap(context),
+    ...checkNotClustered(context),
+    ...checkEvacuated(context),
+    ...checkPending(context),
   ];
 }
 
-function lxdMissing(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => view.facts.install === 'absent');
-  if (named.length === 0) return [];
+function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'absent');
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'lxd-missing', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'lxd-missing', members: memberNames(affected), says: {} },
       {
         severity: 'critical',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'no-lxd' })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function notASnap(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => view.facts.install === 'not-a-snap');
-  if (named.length === 0) return [];
+function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'not-a-snap');
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'not-a-snap', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'not-a-snap', members: memberNames(affected), says: {} },
       {
-        severity: clusterWorks(situation) ? 'warning' : 'critical',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'not-the-snap' })),
-        command: commandTo('explain', situation.cluster),
+        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-function notClustered(situation: Situation): readonly Finding[] {
-  const alone = situation.reached.filter(standsAlone);
-  const again = alone.filter((view) => view.row !== null);
-  const named = alone.filter((view) => view.row === null);
-  return [...again.map((view) => installedAgain(situation, view)), ...neverJoined(situation, named)];
+function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
+  const standalone = context.reached.filter(isStandalone);
+  const reinstalled = standalone.filter((node) => node.row !== null);
+  const affected = standalone.filter((node) => node.row === null);
+  return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNeverJoined(context, affected)];
 }
 
-/** The cluster still has its row, but what runs there is a server of its own. */
-function installedAgain(situation: Situation, view: ReachedView): Finding {
-  const serving = situation.reached.filter((one) => isServing(one) && !standsAlone(one));
-  return findingOf(
-    { kind: 'not-clustered', members: [view.member], says: { of: 'empty', serving: namesOf(serving) } },
+/** Reports a member that still has a row in the nodes table but runs a standalone LXD, as after a reinstall. */
+function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Finding {
+  const online = context.reached.filter((one) => isMemberOnline(one) && !isStandalone(one));
+  return createFinding(
+    { kind: 'not-clustered', members: [node.member], says: { of: 'empty', serving: memberNames(online) } },
     {
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
+      severity: isClusterOperational(context) ? 'warning' : 'critical',
       evidence: [
-        apiEvidence(view, { shows: 'not-clustered' }),
-        ...rowEvidence(situation, view.row === null ? [] : [view.row]),
+        apiEvidence(node, { shows: 'not-clustered' }),
+        ...rowEvidence(context, node.row === null ? [] : [node.row]),
       ],
-      command: commandTo('status', situation.cluster),
+      command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
-function neverJoined(situation: Situation, named: readonly ReachedView[]): readonly Finding[] {
-  if (named.length === 0) return [];
+function reportNeverJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'not-clustered', members: namesOf(named), says: { of: 'alone' } },
+    createFinding(
+      { kind: 'not-clustered', members: memberNames(affected), says: { of: 'alone' } },
       {
         severity: 'critical',
-        evidence: named.map((view) => apiEvidence(view, { shows: 'not-clustered' })),
-        command: commandTo('status', situation.cluster),
+        evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-export function standsAlone(view: ReachedView): boolean {
-  return view.facts.clustered === false || (view.facts.clustered === null && view.facts.api?.clustered === false);
+export function isStandalone(node: ReachableMember): boolean {
+  return node.facts.clustered === false || (node.facts.clustered === null && node.facts.api?.clustered === false);
 }
 
-/** An evacuated row is neither compared nor shown as stuck, so what hides behind it is said. */
-function evacuated(situation: Situation): readonly Finding[] {
-  const named = situation.members.filter((view) => view.row?.state === 'evacuated');
-  const rows = named.flatMap((view) => view.row ?? []);
-  const stuck = situation.reached.filter((view) => view.row?.state === 'evacuated' && !isServing(view));
-  if (named.length === 0) return [];
+/**
+ * Reports evacuated members and lists those that are offline. LXD skips evacuated rows in its version check and does
+ * not show these members as blocked, so their problems would otherwise stay hidden.
+ */
+function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter((node) => node.row?.state === 'evacuated');
+  const rows = affected.flatMap((node) => node.row ?? []);
+  const stuck = context.reached.filter((node) => node.row?.state === 'evacuated' && !isMemberOnline(node));
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'member-evacuated', members: namesOf(named), says: { stuck: namesOf(stuck) } },
+    createFinding(
+      { kind: 'member-evacuated', members: memberNames(affected), says: { stuck: memberNames(stuck) } },
       {
         severity: stuck.length > 0 ? 'warning' : 'info',
-        evidence: rowEvidence(situation, rows),
-        command: commandTo('status', situation.cluster),
+        evidence: rowEvidence(context, rows),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-function pending(situation: Situation): readonly Finding[] {
-  const rows = (situation.rows?.rows ?? []).filter((row) => row.state === 'pending');
+function checkPending(context: DiagnosisContext): readonly Finding[] {
+  const rows = (context.rows?.rows ?? []).filter((row) => row.state === 'pending');
   if (rows.length === 0) return [];
-  const named = situation.members.filter((view) => view.row?.state === 'pending');
+  const affected = context.members.filter((node) => node.row?.state === 'pending');
   return [
-    findingOf(
-      { kind: 'member-pending', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'member-pending', members: memberNames(affected), says: {} },
       {
         severity: 'warning',
-        evidence: rowEvidence(situation, rows),
-        command: commandTo('status', situation.cluster),
+        evidence: rowEvidence(context, rows),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

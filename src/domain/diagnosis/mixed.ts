@@ -1,318 +1,357 @@
 /**
- * Members differ in what they run: `mixed-binaries` (align first), `upgrade-waiting` (the higher ones wait for the rest),
- * `same-count-different-version` (LXD's own check is blind to it). Compared are counts and schemas, then versions; revisions only
- * within one architecture, since snapd numbers them per architecture.
+ * Rules for members that run different LXD builds: `mixed-binaries` (versions must be aligned first), `upgrade-waiting`
+ * (upgraded members wait for the rest) and `same-count-different-version` (a difference that LXD's own check cannot
+ * detect). API extension counts and schema versions are compared first, then version strings. Revisions are compared
+ * only within an architecture, because snapd numbers them per architecture.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
-import { UNREAD_VERSION } from '../observation/observation.ts';
-import { trackOf } from '../observation/release.ts';
-import type { Told } from '../message-params/index.ts';
-import type { Group as GroupSays } from '../message-params/versions.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { missingNames } from './extensions.ts';
-import { isSkewFailure, newestLine, waitsFor, WAITING_FOR_VERSIONS } from './log.ts';
-import { currentFatal, type ReachedView, type Situation } from './situation.ts';
-import { channelsOf, comesFromStore } from './snap.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { UNREADABLE_VERSION } from '../observation/observation.ts';
+import { findTrack } from '../observation/release.ts';
+import type { FindingData } from '../message-params/index.ts';
+import type { BuildGroup as GroupSays } from '../message-params/versions.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { listMissingExtensions } from './extensions.ts';
+import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } from './log.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { listTrackedChannels, isFromSnapStore } from './snap.ts';
 import {
-  anyServes,
-  clusterWorks,
-  commonCount,
-  comparedRows,
-  effectiveCount,
-  isDown,
-  isServing,
-  known,
-  type KnownView,
+  isAnyMemberOnline,
+  isClusterOperational,
+  findCommonCount,
+  listComparedRows,
+  getEffectiveCount,
+  isMemberDown,
+  isMemberOnline,
+  listMeasuredMembers,
+  type MeasuredMember,
 } from './skew.ts';
 import {
   binaryEvidence,
-  buildOf,
+  getInstalledBuild,
   groupBy,
   logEvidence,
-  namesOf,
-  releaseWord,
+  memberNames,
+  getInstalledRelease,
   rowEvidence,
   runningEvidence,
 } from './text.ts';
 
-export function mixedRules(situation: Situation): readonly Finding[] {
-  const views = known(situation);
-  const waiting = upgradeWaiters(situation, views);
-  const mixed = isMixed(views);
+export function mixedVersionRules(context: DiagnosisContext): readonly Finding[] {
+  const nodes = listMeasuredMembers(context);
+  const waiting = listWaitingForUpgrade(context, nodes);
+  const mixed = isMixed(nodes);
   const findings: Finding[] = [];
-  if (mixed && !isUnfinishedUpgrade(views, waiting)) findings.push(mixedBinaries(situation, views));
-  if (waiting.length > 0) findings.push(upgradeWaiting(situation, views, waiting));
-  if (!mixed) findings.push(...sameCount(situation, views));
+  if (mixed && !isUnfinishedUpgrade(nodes, waiting)) findings.push(reportMixedBinaries(context, nodes));
+  if (waiting.length > 0) findings.push(reportUpgradeWaiting(context, nodes, waiting));
+  if (!mixed) findings.push(...checkSameCountBuilds(context, nodes));
   return findings;
 }
 
-function isMixed(views: readonly KnownView[]): boolean {
-  if (views.length < 2) return false;
-  const counts = new Set(views.map(effectiveCount));
-  return counts.size > 1 || commonCount(views) === null;
+function isMixed(nodes: readonly MeasuredMember[]): boolean {
+  if (nodes.length < 2) return false;
+  const counts = new Set(nodes.map(getEffectiveCount));
+  return counts.size > 1 || findCommonCount(nodes) === null;
 }
 
-/** Members that wait since others are lower: by their rows, by their binaries, or, without either, by what they log. */
-function upgradeWaiters(situation: Situation, views: readonly KnownView[]): readonly KnownView[] {
-  return views.filter((view) => {
-    if (view.phase !== 'waiting') return false;
-    const mine = effectiveCount(view);
-    if (views.some((other) => effectiveCount(other) > mine)) return false;
-    if (views.some((other) => effectiveCount(other) < mine)) return true;
-    if (situation.rows === null)
-      return newestLine(view.facts, ['ahead_wait_old']) !== null && waitsFor(view.facts) === 'versions';
-    const reached = new Set<string>(situation.reached.map((one) => one.member));
-    return comparedRows(situation).some((row) => reached.has(row.name) && row.apiExtensions < mine);
+/**
+ * Returns the members that are waiting for older members. This is determined from the other members' binaries, then
+ * from their rows, and from the waiting member's log if the nodes table is unavailable.
+ */
+function listWaitingForUpgrade(context: DiagnosisContext, nodes: readonly MeasuredMember[]): readonly MeasuredMember[] {
+  return nodes.filter((node) => {
+    if (node.phase !== 'waiting') return false;
+    const ownCount = getEffectiveCount(node);
+    if (nodes.some((other) => getEffectiveCount(other) > ownCount)) return false;
+    if (nodes.some((other) => getEffectiveCount(other) < ownCount)) return true;
+    if (context.rows === null)
+      return findNewestLine(node.facts, ['ahead_wait_old']) !== null && getWaitReason(node.facts) === 'versions';
+    const reached = new Set<string>(context.reached.map((one) => one.member));
+    return listComparedRows(context).some((row) => reached.has(row.name) && row.apiExtensions < ownCount);
   });
 }
 
-/** The higher ones all wait and the lower ones all serve: nothing but an upgrade that was not finished. */
-function isUnfinishedUpgrade(views: readonly KnownView[], waiting: readonly KnownView[]): boolean {
-  const highest = Math.max(...views.map(effectiveCount));
-  return views.every((view) =>
-    effectiveCount(view) === highest
-      ? waiting.includes(view)
-      : isServing(view) && effectiveCount(view) === view.installed.extensions,
+/**
+ * Returns whether this is only an unfinished upgrade: all newer members are waiting and all older members are online.
+ */
+function isUnfinishedUpgrade(nodes: readonly MeasuredMember[], waiting: readonly MeasuredMember[]): boolean {
+  const highest = Math.max(...nodes.map(getEffectiveCount));
+  return nodes.every((node) =>
+    getEffectiveCount(node) === highest
+      ? waiting.includes(node)
+      : isMemberOnline(node) && getEffectiveCount(node) === node.installed.extensions,
   );
 }
 
-function mixedBinaries(situation: Situation, views: readonly KnownView[]): Finding {
-  const groups = groupsOf(views);
-  const odd = oddOnes(views, groups);
-  const highest = Math.max(...views.map(effectiveCount));
-  const lower = views.filter((view) => effectiveCount(view) < highest);
-  const down = views.some((view) => !isServing(view));
-  const higher = views.filter((view) => !lower.includes(view));
-  const recorded = Math.max(0, ...comparedRows(situation).map((row) => row.apiExtensions));
-  return findingOf(
+function reportMixedBinaries(context: DiagnosisContext, nodes: readonly MeasuredMember[]): Finding {
+  const groups = groupByCount(nodes);
+  const outliers = findOutliers(nodes, groups);
+  const highest = Math.max(...nodes.map(getEffectiveCount));
+  const older = nodes.filter((node) => getEffectiveCount(node) < highest);
+  const isAnyOffline = nodes.some((node) => !isMemberOnline(node));
+  const newer = nodes.filter((node) => !older.includes(node));
+  const recorded = Math.max(0, ...listComparedRows(context).map((row) => row.apiExtensions));
+  return createFinding(
     {
       kind: 'mixed-binaries',
-      members: namesOf(odd),
+      members: memberNames(outliers),
       says: {
-        groups: groups.map(groupOf),
-        lower: namesOf(lower),
-        lowerWait: lower.every((view) => view.hasFix === true),
-        higher: namesOf(higher),
+        groups: groups.map(toBuildGroup),
+        lower: memberNames(older),
+        lowerWait: older.every((node) => node.hasFix === true),
+        higher: memberNames(newer),
         recorded: recorded > highest ? recorded : null,
-        replaced: namesOf(views.filter((view) => effectiveCount(view) !== view.installed.extensions)),
-        shortest: shortestWay(situation, views, odd),
+        replaced: memberNames(nodes.filter((node) => getEffectiveCount(node) !== node.installed.extensions)),
+        shortest: findMajorityBuild(context, nodes, outliers),
       },
     },
     {
-      severity: down ? 'critical' : 'warning',
-      covers: namesOf(views),
-      evidence: evidenceOf(situation, views),
-      extensionsMissing: lower[0] === undefined ? [] : missingNames(situation, lower[0], highest),
-      command: commandTo('recover', situation.cluster),
+      severity: isAnyOffline ? 'critical' : 'warning',
+      covers: memberNames(nodes),
+      evidence: collectEvidence(context, nodes),
+      extensionsMissing: older[0] === undefined ? [] : listMissingExtensions(context, older[0], highest),
+      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
 
-/** To give few members what those that serve have; null where nobody serves, or where they are not few. */
-function shortestWay(
-  situation: Situation,
-  views: readonly KnownView[],
-  odd: readonly KnownView[],
-): Told<'mixed-binaries'>['says']['shortest'] {
-  const rest = views.filter((view) => !odd.includes(view));
+/**
+ * Returns the majority's build as the target for the differing members. Null if no member is online or the differing
+ * members are not a minority.
+ */
+function findMajorityBuild(
+  context: DiagnosisContext,
+  nodes: readonly MeasuredMember[],
+  outliers: readonly MeasuredMember[],
+): FindingData<'mixed-binaries'>['says']['shortest'] {
+  const rest = nodes.filter((node) => !outliers.includes(node));
   const [target] = rest;
-  if (!anyServes(situation) || target === undefined || odd.length >= rest.length) return null;
-  const isForward = odd[0] !== undefined && effectiveCount(odd[0]) < effectiveCount(target);
-  return { build: buildOf(target), isForward };
+  if (!isAnyMemberOnline(context) || target === undefined || outliers.length >= rest.length) return null;
+  const isForward = outliers[0] !== undefined && getEffectiveCount(outliers[0]) < getEffectiveCount(target);
+  return { build: getInstalledBuild(target), isForward };
 }
 
-function upgradeWaiting(situation: Situation, views: readonly KnownView[], waiting: readonly KnownView[]): Finding {
-  const highest = Math.max(...waiting.map(effectiveCount));
-  const rest = views.filter((view) => !waiting.includes(view));
-  const lower = rest.filter((view) => effectiveCount(view) < highest);
-  // Whoever has the same LXD and does not come up fails for a reason of its own.
+function reportUpgradeWaiting(
+  context: DiagnosisContext,
+  nodes: readonly MeasuredMember[],
+  waiting: readonly MeasuredMember[],
+): Finding {
+  const highest = Math.max(...waiting.map(getEffectiveCount));
+  const rest = nodes.filter((node) => !waiting.includes(node));
+  const older = rest.filter((node) => getEffectiveCount(node) < highest);
+  // A member that already has the new LXD but does not start is failing for an unrelated reason.
   const failing = rest.filter(
-    (view) => !lower.includes(view) && !isServing(view) && !isSkewFailure(currentFatal(view)),
+    (node) => !older.includes(node) && !isMemberOnline(node) && !isSkewFailure(findCurrentFatal(node)),
   );
-  if (lower.length === 0 && failing.length > 0) return waitingForFailing(situation, views, waiting, failing);
-  if (strayed(situation, waiting, lower)) return waitingAstray(situation, views, waiting, lower);
-  const behind = lower.length === 0 ? rest : lower;
-  const refreshing = lower.filter(
-    (view) => isServing(view) && comesFromStore(view) && view.facts.storeClosed === undefined,
+  if (older.length === 0 && failing.length > 0) return reportWaitingForFailing(context, nodes, waiting, failing);
+  if (isOnWrongTrack(context, waiting, older)) return reportWrongTrack(context, nodes, waiting, older);
+  const behind = older.length === 0 ? rest : older;
+  const refreshing = older.filter(
+    (node) => isMemberOnline(node) && isFromSnapStore(node) && node.facts.storeClosed === undefined,
   );
-  return findingOf(
+  return createFinding(
     {
       kind: 'upgrade-waiting',
-      members: namesOf(waiting),
+      members: memberNames(waiting),
       says: {
         of: 'unfinished',
-        ahead: buildOf(waiting[0]),
-        behind: namesOf(behind),
-        refreshing: namesOf(refreshing),
-        channels: channelsOf(refreshing),
+        ahead: getInstalledBuild(waiting[0]),
+        behind: memberNames(behind),
+        refreshing: memberNames(refreshing),
+        channels: listTrackedChannels(refreshing),
       },
     },
     {
-      severity: clusterWorks(situation) && rest.some(isServing) ? 'warning' : 'critical',
-      covers: namesOf([...waiting, ...rest]),
-      evidence: evidenceOf(situation, views),
-      extensionsMissing: lowestMissing(situation, rest, waiting),
-      command: commandTo('recover', situation.cluster),
+      severity: isClusterOperational(context) && rest.some(isMemberOnline) ? 'warning' : 'critical',
+      covers: memberNames([...waiting, ...rest]),
+      evidence: collectEvidence(context, nodes),
+      extensionsMissing: listExtensionsMissingOnOlder(context, rest, waiting),
+      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
 
-/** Those that wait came from another track than all the others, and the database has not followed them yet. */
-function strayed(situation: Situation, waiting: readonly KnownView[], lower: readonly KnownView[]): boolean {
-  const seriesOf = (view: KnownView): string | null =>
-    view.version === null ? null : (trackOf(situation.releases, view.version)?.series ?? null);
-  const theirs = new Set(waiting.map(seriesOf));
-  const [home, ...others] = new Set(lower.map(seriesOf));
-  if (home === undefined || home === null || others.length > 0 || theirs.has(home) || theirs.has(null)) return false;
-  const schema = situation.rows?.databaseSchema ?? null;
-  return schema !== null && lower.every((view) => (view.installed.schema ?? 0) >= schema);
+/**
+ * Returns whether the waiting members are on a different track than all other members, and the database schema has not
+ * been upgraded yet.
+ */
+function isOnWrongTrack(
+  context: DiagnosisContext,
+  waiting: readonly MeasuredMember[],
+  older: readonly MeasuredMember[],
+): boolean {
+  const getSeries = (node: MeasuredMember): string | null =>
+    node.version === null ? null : (findTrack(context.releases, node.version)?.series ?? null);
+  const waitingSeries = new Set(waiting.map(getSeries));
+  const [clusterSeries, ...others] = new Set(older.map(getSeries));
+  if (
+    clusterSeries === undefined ||
+    clusterSeries === null ||
+    others.length > 0 ||
+    waitingSeries.has(clusterSeries) ||
+    waitingSeries.has(null)
+  )
+    return false;
+  const schema = context.rows?.databaseSchema ?? null;
+  return schema !== null && older.every((node) => (node.installed.schema ?? 0) >= schema);
 }
 
-/** Forward is not up here: it would convert the database for good. */
-function waitingAstray(
-  situation: Situation,
-  views: readonly KnownView[],
-  waiting: readonly KnownView[],
-  lower: readonly KnownView[],
+/**
+ * Reports waiting members that are on the wrong track. Upgrading the other members is not the fix, because it would
+ * convert the database irreversibly.
+ */
+function reportWrongTrack(
+  context: DiagnosisContext,
+  nodes: readonly MeasuredMember[],
+  waiting: readonly MeasuredMember[],
+  older: readonly MeasuredMember[],
 ): Finding {
-  const from = lower[0]?.installed.schema ?? null;
+  const from = older[0]?.installed.schema ?? null;
   const to = waiting[0]?.installed.schema ?? null;
-  return findingOf(
+  return createFinding(
     {
       kind: 'upgrade-waiting',
-      members: namesOf(waiting),
+      members: memberNames(waiting),
       says: {
         of: 'astray',
-        ahead: buildOf(waiting[0]),
-        others: namesOf(lower),
-        home: buildOf(lower[0]),
+        ahead: getInstalledBuild(waiting[0]),
+        others: memberNames(older),
+        home: getInstalledBuild(older[0]),
         schemas: from === to ? null : { from, to },
       },
     },
     {
-      severity: clusterWorks(situation) && lower.some(isServing) ? 'warning' : 'critical',
-      covers: namesOf(views),
-      evidence: evidenceOf(situation, views),
-      command: commandTo('recover', situation.cluster),
+      severity: isClusterOperational(context) && older.some(isMemberOnline) ? 'warning' : 'critical',
+      covers: memberNames(nodes),
+      evidence: collectEvidence(context, nodes),
+      command: buildNextCommand('recover', context.cluster),
     },
   );
 }
 
-/** Everybody has the upgrade already: there is nothing to refresh, but a start that fails. */
-function waitingForFailing(
-  situation: Situation,
-  views: readonly KnownView[],
-  waiting: readonly KnownView[],
-  failing: readonly KnownView[],
+/**
+ * Reports an upgrade that is installed on all members but blocked by a member that fails to start. There is nothing
+ * left to refresh.
+ */
+function reportWaitingForFailing(
+  context: DiagnosisContext,
+  nodes: readonly MeasuredMember[],
+  waiting: readonly MeasuredMember[],
+  failing: readonly MeasuredMember[],
 ): Finding {
   const areStopped = failing.every(({ phase }) => phase === 'stopped');
-  return findingOf(
+  return createFinding(
     {
       kind: 'upgrade-waiting',
-      members: namesOf(waiting),
-      says: { of: 'failing', others: namesOf(failing), areStopped },
+      members: memberNames(waiting),
+      says: { of: 'failing', others: memberNames(failing), areStopped },
     },
     {
-      severity: clusterWorks(situation) && views.some(isServing) ? 'warning' : 'critical',
-      evidence: evidenceOf(situation, views),
-      command: commandTo(areStopped ? 'status' : 'explain', situation.cluster),
+      severity: isClusterOperational(context) && nodes.some(isMemberOnline) ? 'warning' : 'critical',
+      evidence: collectEvidence(context, nodes),
+      command: buildNextCommand(areStopped ? 'status' : 'explain', context.cluster),
     },
   );
 }
 
-function lowestMissing(
-  situation: Situation,
-  rest: readonly KnownView[],
-  waiting: readonly KnownView[],
+function listExtensionsMissingOnOlder(
+  context: DiagnosisContext,
+  rest: readonly MeasuredMember[],
+  waiting: readonly MeasuredMember[],
 ): readonly string[] {
-  const highest = Math.max(...waiting.map(effectiveCount));
-  const lower = rest.find((view) => effectiveCount(view) < highest);
-  return lower === undefined ? [] : missingNames(situation, lower, highest);
+  const highest = Math.max(...waiting.map(getEffectiveCount));
+  const older = rest.find((node) => getEffectiveCount(node) < highest);
+  return older === undefined ? [] : listMissingExtensions(context, older, highest);
 }
 
-function sameCount(situation: Situation, all: readonly KnownView[]): readonly Finding[] {
-  // A version that snapd can't read is no other one: that the snap is broken is told by itself.
-  const views = all.filter(({ facts }) => facts.snap?.version !== UNREAD_VERSION);
-  const groups = buildGroups(views);
+function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredMember[]): readonly Finding[] {
+  // A version that snapd cannot read does not count as a different version. The broken snap has its own finding.
+  const nodes = all.filter(({ facts }) => facts.snap?.version !== UNREADABLE_VERSION);
+  const groups = groupByBuild(nodes);
   if (groups.length < 2) return [];
-  const releases = new Set(views.map(releaseWord));
+  const releases = new Set(nodes.map(getInstalledRelease));
   const lists = new Set(
-    views.flatMap((view) => (view.installed.names === null ? [] : [view.installed.names.join('\n')])),
+    nodes.flatMap((node) => (node.installed.names === null ? [] : [node.installed.names.join('\n')])),
   );
   const differ = releases.size > 1 || lists.size > 1;
-  const odd = oddOnes(views, groups);
+  const outliers = findOutliers(nodes, groups);
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'same-count-different-version',
-        members: namesOf(odd),
+        members: memberNames(outliers),
         says: {
-          groups: groups.map(groupOf),
-          extensions: views[0]?.installed.extensions ?? 0,
+          groups: groups.map(toBuildGroup),
+          extensions: nodes[0]?.installed.extensions ?? 0,
           differ,
           namesDiffer: lists.size > 1,
         },
       },
       {
         severity: differ ? 'warning' : 'info',
-        evidence: views.map(binaryEvidence),
-        command: commandTo('explain', situation.cluster),
+        evidence: nodes.map(binaryEvidence),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-type Group = readonly KnownView[];
+type MemberGroup = readonly MeasuredMember[];
 
-/** By what counts now, then by release; lowest first. */
-function groupsOf(views: readonly KnownView[]): readonly Group[] {
+/**
+ * Groups members by effective API extension count, installed count and schema version, lowest effective count first.
+ */
+function groupByCount(nodes: readonly MeasuredMember[]): readonly MemberGroup[] {
   return groupBy(
-    views,
-    (view) => `${effectiveCount(view)}/${view.installed.extensions}/${view.installed.schema ?? '?'}`,
-  ).toSorted((a, b) => countOf(a) - countOf(b));
+    nodes,
+    (node) => `${getEffectiveCount(node)}/${node.installed.extensions}/${node.installed.schema ?? '?'}`,
+  ).toSorted((a, b) => getGroupCount(a) - getGroupCount(b));
 }
 
-/** By version word; within one version and architecture also by revision. */
-function buildGroups(views: readonly KnownView[]): readonly Group[] {
-  const byVersion = groupBy(views, (view) => view.version ?? '');
+/** Groups members by version string, and also by revision where a version runs on a single architecture. */
+function groupByBuild(nodes: readonly MeasuredMember[]): readonly MemberGroup[] {
+  const byVersion = groupBy(nodes, (node) => node.version ?? '');
   return byVersion.flatMap((group) => {
-    const mixedArchitecture = new Set(group.map((view) => view.architecture)).size > 1;
-    return mixedArchitecture ? [group] : groupBy(group, (view) => view.revision ?? '');
+    const mixedArchitecture = new Set(group.map((node) => node.architecture)).size > 1;
+    return mixedArchitecture ? [group] : groupBy(group, (node) => node.revision ?? '');
   });
 }
 
-/** Everybody outside the largest group; with two of one size, outside the higher one. */
-function oddOnes(views: Group, groups: readonly Group[]): Group {
-  let main: Group = [];
+/**
+ * Returns the members outside the largest group. On a tie, the group with the higher API extension count is treated as
+ * the largest.
+ */
+function findOutliers(nodes: MemberGroup, groups: readonly MemberGroup[]): MemberGroup {
+  let main: MemberGroup = [];
   for (const group of groups) {
-    if (group.length > main.length || (group.length === main.length && countOf(group) >= countOf(main))) main = group;
+    if (group.length > main.length || (group.length === main.length && getGroupCount(group) >= getGroupCount(main)))
+      main = group;
   }
-  return views.filter((view) => !main.includes(view));
+  return nodes.filter((node) => !main.includes(node));
 }
 
-function countOf(group: Group): number {
-  return group[0] === undefined ? 0 : effectiveCount(group[0]);
+function getGroupCount(group: MemberGroup): number {
+  return group[0] === undefined ? 0 : getEffectiveCount(group[0]);
 }
 
-function groupOf(group: Group): GroupSays {
-  const counts = countOf(group);
+function toBuildGroup(group: MemberGroup): GroupSays {
+  const counts = getGroupCount(group);
   return {
-    members: namesOf(group),
-    build: buildOf(group[0]),
+    members: memberNames(group),
+    build: getInstalledBuild(group[0]),
     running: counts === group[0]?.installed.extensions ? null : counts,
   };
 }
 
-function evidenceOf(situation: Situation, views: readonly KnownView[]): readonly Evidence[] {
+function collectEvidence(context: DiagnosisContext, nodes: readonly MeasuredMember[]): readonly Evidence[] {
   return [
-    ...views.filter(isDown).flatMap(whyDown),
-    ...views.map(binaryEvidence),
-    ...views.filter((view) => effectiveCount(view) !== view.installed.extensions).flatMap(runningEvidence),
-    ...rowEvidence(situation),
+    ...nodes.filter(isMemberDown).flatMap(offlineEvidence),
+    ...nodes.map(binaryEvidence),
+    ...nodes.filter((node) => getEffectiveCount(node) !== node.installed.extensions).flatMap(runningEvidence),
+    ...rowEvidence(context),
   ];
 }
 
-function whyDown(view: ReachedView): readonly Evidence[] {
-  const line = view.phase === 'waiting' ? newestLine(view.facts, WAITING_FOR_VERSIONS) : currentFatal(view);
-  return line === null ? [] : [logEvidence(view.member, line)];
+function offlineEvidence(node: ReachableMember): readonly Evidence[] {
+  const line = node.phase === 'waiting' ? findNewestLine(node.facts, WAITING_FOR_VERSIONS) : findCurrentFatal(node);
+  return line === null ? [] : [logEvidence(node.member, line)];
 }

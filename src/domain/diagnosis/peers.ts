@@ -1,15 +1,15 @@
 /**
- * Why members that run do not find a leader: what each says of the others when it dials them. Owns the kinds of such trouble; who runs
- * and who has a vote is counted in `quorum.ts`.
+ * Explains why running members cannot find a database leader, by classifying the errors that they log when they dial
+ * each other. Voters are counted in `quorum.ts`.
  */
 import type { LogFact } from '../observation/observation.ts';
-import type { DialTrouble } from '../message-params/database.ts';
-import { isRecent, newestOf } from './log.ts';
-import { memberNow, type ReachedView } from './situation.ts';
-import { oneLine } from './text.ts';
+import type { DialErrorKind } from '../message-params/database.ts';
+import { isRecentLine, pickNewestLine } from './log.ts';
+import { getMemberTime, type ReachableMember } from './situation.ts';
+import { toSingleLine } from './text.ts';
 
-/** The first that fits. */
-const TROUBLES: readonly (readonly [DialTrouble, RegExp])[] = [
+/** Dial error categories in order of precedence: the first match wins. */
+const DIAL_ERROR_PATTERNS: readonly (readonly [DialErrorKind, RegExp])[] = [
   ['expired', /expired|not yet valid/i],
   ['certificate', /x509|certificate|tls:/i],
   ['forbidden', /\b403\b|forbidden/i],
@@ -19,38 +19,42 @@ const TROUBLES: readonly (readonly [DialTrouble, RegExp])[] = [
   ['nobody', /connection refused/i],
 ];
 
-export interface Dial {
+export interface FailedDial {
   readonly line: LogFact;
-  /** Address that was dialled. */
+  /** The address that was dialed. */
   readonly server: string;
-  /** What stopped it, as it stands. */
+  /** The innermost error, verbatim. */
   readonly said: string;
 }
 
-/** The newest try of each peer, where it failed for a reason of the network or of trust. */
-export function failedDials(view: ReachedView): readonly Dial[] {
-  const now = memberNow(view.observation);
-  const tries = view.facts.log.filter((line) => line.pattern === 'dqlite_attempt' && isRecent(line, now));
-  const servers = [...new Set(tries.map((line) => line.captures[1] ?? ''))];
+/** Returns the newest connection attempt to each peer, if it failed with a network or TLS error. */
+export function listFailedDials(node: ReachableMember): readonly FailedDial[] {
+  const now = getMemberTime(node.observation);
+  const attempts = node.facts.log.filter((line) => line.pattern === 'dqlite_attempt' && isRecentLine(line, now));
+  const servers = [...new Set(attempts.map((line) => line.captures[1] ?? ''))];
   return servers.flatMap((server) => {
-    const line = newestOf(tries.filter((one) => one.captures[1] === server));
+    const line = pickNewestLine(attempts.filter((one) => one.captures[1] === server));
     if (line === null || !/server \S+: dial: /.test(line.text)) return [];
-    return [{ line, server, said: innermost(line) }];
+    return [{ line, server, said: getInnermostError(line) }];
   });
 }
 
-/** The last clause of a chain: `x509: certificate has expired or is not yet valid`. */
-function innermost(line: LogFact): string {
-  const text = oneLine(line.said ?? line.text).replace(/^.*: dial: /, '');
+/** Returns the last clause of an error chain, such as `x509: certificate has expired or is not yet valid`. */
+function getInnermostError(line: LogFact): string {
+  const text = toSingleLine(line.said ?? line.text).replace(/^.*: dial: /, '');
   const x509 = /x509: .+$/.exec(text)?.[0];
   return x509 ?? text.split(': ').at(-1) ?? text;
 }
 
-/** Why they don't talk, and the dial that shows it; null when no log tells. */
-export function troubleOf(dials: readonly Dial[]): { readonly trouble: DialTrouble; readonly said: string } | null {
-  for (const [trouble, pattern] of TROUBLES) {
+/**
+ * Returns the error category that explains the failed dials, with a matching error text. Null if no category matches.
+ */
+export function classifyDialErrors(
+  dials: readonly FailedDial[],
+): { readonly trouble: DialErrorKind; readonly said: string } | null {
+  for (const [category, pattern] of DIAL_ERROR_PATTERNS) {
     const dial = dials.find(({ line }) => pattern.test(line.said ?? line.text));
-    if (dial !== undefined) return { trouble, said: dial.said };
+    if (dial !== undefined) return { trouble: category, said: dial.said };
   }
   return null;
 }

@@ -1,100 +1,132 @@
 /**
- * The database's majority (`quorum-lost`) and its pulse (`heartbeat-stale`). A live read of the table is proof of a quorum; its
- * absence is proof of nothing, so a loss is claimed only from stopped voters or from a daemon that says it finds no leader.
+ * Rules for database quorum (`quorum-lost`) and heartbeats (`heartbeat-stale`). A live read of the nodes table proves
+ * that there is quorum, but a failed read proves nothing. Loss of quorum is therefore reported only if too many voters
+ * are stopped or a daemon reports that it cannot find a leader.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { RaftNode } from '../observation/observation.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { isRecent, newestLine, WAITING_FOR_LEADER, waitsFor } from './log.ts';
-import { heartbeatAgeMs, offlineThresholdMs } from './reach.ts';
-import { failedDials, troubleOf } from './peers.ts';
-import { memberNow, type ReachedView, type Situation } from './situation.ts';
-import { standsAlone } from './membership.ts';
-import { isServing } from './skew.ts';
-import { logEvidence, namesOf, snapEvidence } from './text.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from './reach.ts';
+import { listFailedDials, classifyDialErrors } from './peers.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isStandalone } from './membership.ts';
+import { isMemberOnline } from './skew.ts';
+import { logEvidence, memberNames, snapEvidence } from './text.ts';
 
-export function quorumRules(situation: Situation): readonly Finding[] {
-  return [...quorumLost(situation), ...heartbeatStale(situation)];
+export function quorumRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkQuorum(context), ...checkHeartbeats(context)];
 }
 
-/** Whether the loss of the majority already says why the table can't be read live. */
-export function lacksQuorum(situation: Situation): boolean {
-  return quorumLost(situation).length > 0;
+/** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
+export function lacksQuorum(context: DiagnosisContext): boolean {
+  return checkQuorum(context).length > 0;
 }
 
 interface Voters {
   readonly total: number;
   readonly nodes: readonly RaftNode[];
-  /** Reached, and nothing runs there. */
-  readonly stopped: readonly ReachedView[];
+  /** Voters that are reachable but whose LXD is stopped. */
+  readonly stopped: readonly ReachableMember[];
 }
 
-/** A line of a serving daemon about a missing leader counts for so long, in ms. */
-const FRESH_MS = 120_000;
+/** How long a "no leader" log line from an online daemon counts as evidence. */
+const NO_LEADER_MAX_AGE_MS = 120_000;
 
 const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
 
-function quorumLost(situation: Situation): readonly Finding[] {
-  if (situation.rows?.source === 'live') return [];
-  const alive = situation.reached.filter((view) => view.phase === 'serving' || view.phase === 'waiting');
+function checkQuorum(context: DiagnosisContext): readonly Finding[] {
+  if (context.rows?.source === 'live') return [];
+  const alive = context.reached.filter(
+    (memberContext) => memberContext.phase === 'serving' || memberContext.phase === 'waiting',
+  );
   if (alive.length === 0) return [];
-  const voters = votersOf(situation);
-  const needed = Math.floor((voters?.total ?? situation.members.length) / 2) + 1;
+  const voters = findVoters(context);
+  const needed = Math.floor((voters?.total ?? context.members.length) / 2) + 1;
   const stopped = voters?.stopped ?? [];
-  const said = alive.flatMap(leaderless);
-  const minority = voters !== null && voters.total - stopped.length < needed;
-  if (!minority && said.length === 0) return [];
-  const running = alive.filter((view) => voters === null || voters.nodes.some((node) => isNodeOf(node, view)));
-  // Who crash-loops is up again and again: enough of them make a leader, and why they fail is the story.
-  const looping = situation.reached.filter(({ phase }) => phase === 'crash-looping');
-  if (!minority && running.length < needed && running.length + looping.length >= needed) return [];
-  const story = { situation, alive, stopped, running, said, needed, total: voters?.total ?? situation.members.length };
-  if (stopped.length === 0 && running.length >= needed) return [apart(story)];
-  return [missing(story)];
+  const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
+  const isMinority = voters !== null && voters.total - stopped.length < needed;
+  if (!isMinority && noLeaderEvidence.length === 0) return [];
+  const running = alive.filter(
+    (memberContext) => voters === null || voters.nodes.some((raftNode) => isRaftNodeOf(raftNode, memberContext)),
+  );
+  // Crash-looping members are up intermittently and can elect a leader if there are enough of them. The root cause is
+  // then whatever makes them crash.
+  const looping = context.reached.filter(({ phase }) => phase === 'crash-looping');
+  if (!isMinority && running.length < needed && running.length + looping.length >= needed) return [];
+  const quorumState = {
+    context,
+    alive,
+    stopped,
+    running,
+    noLeaderEvidence,
+    needed,
+    total: voters?.total ?? context.members.length,
+  };
+  if (stopped.length === 0 && running.length >= needed) return [reportPartitioned(quorumState)];
+  return [reportMissingVoters(quorumState)];
 }
 
-interface Leaderless {
-  readonly situation: Situation;
-  readonly alive: readonly ReachedView[];
-  readonly stopped: readonly ReachedView[];
-  /** Voters whose daemon lives. */
-  readonly running: readonly ReachedView[];
-  readonly said: readonly Evidence[];
+interface QuorumState {
+  readonly context: DiagnosisContext;
+  readonly alive: readonly ReachableMember[];
+  readonly stopped: readonly ReachableMember[];
+  /** Voters whose daemon is online or waiting. */
+  readonly running: readonly ReachableMember[];
+  readonly noLeaderEvidence: readonly Evidence[];
   readonly needed: number;
   readonly total: number;
 }
 
-/** Enough voters run: what is missing is not they, but the way between them. */
-function apart({ situation, alive, running, said }: Leaderless): Finding {
-  const dials = running.flatMap((view) => failedDials(view).map((dial) => ({ ...dial, member: view.member })));
-  const told = troubleOf(dials);
-  return findingOf(
+/** Reports that enough voters are running but they cannot connect to each other. */
+function reportPartitioned({ context, alive, running, noLeaderEvidence }: QuorumState): Finding {
+  const dials = running.flatMap((memberContext) =>
+    listFailedDials(memberContext).map((dial) => ({ ...dial, member: memberContext.member })),
+  );
+  const dialError = classifyDialErrors(dials);
+  return createFinding(
     {
       kind: 'quorum-lost',
-      members: namesOf(alive),
-      says: { of: 'apart', running: namesOf(running), trouble: told?.trouble ?? null, said: told?.said ?? null },
+      members: memberNames(alive),
+      says: {
+        of: 'apart',
+        running: memberNames(running),
+        trouble: dialError?.trouble ?? null,
+        said: dialError?.said ?? null,
+      },
     },
     {
       severity: 'critical',
-      evidence: [...dials.map(({ member, line }) => logEvidence(member, line)), ...said],
-      command: commandTo('status', situation.cluster),
+      evidence: [...dials.map(({ member, line }) => logEvidence(member, line)), ...noLeaderEvidence],
+      command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
-/** Too few voters run. Some are stopped and can be started; of others only a person knows whether they ever come back. */
-function missing({ situation, alive, stopped, running, said, needed, total }: Leaderless): Finding {
-  const unseen = situation.members.filter((view) => !view.reachable);
+/**
+ * Reports that too few voters are running. Stopped voters can be started, but only an operator knows whether
+ * unreachable voters will return.
+ */
+function reportMissingVoters({
+  context,
+  alive,
+  stopped,
+  running,
+  noLeaderEvidence,
+  needed,
+  total,
+}: QuorumState): Finding {
+  const unreachable = context.members.filter((memberContext) => !memberContext.reachable);
   const startable = stopped.length > 0 && running.length + stopped.length >= needed;
   const [survivor] = running.length > 0 ? running : alive;
-  return findingOf(
+  return createFinding(
     {
       kind: 'quorum-lost',
-      members: namesOf(alive),
+      members: memberNames(alive),
       says: {
         of: 'missing',
-        stopped: namesOf(stopped),
-        unseen: namesOf(unseen),
+        stopped: memberNames(stopped),
+        unseen: memberNames(unreachable),
         running: running.length,
         needed,
         voters: total,
@@ -104,108 +136,121 @@ function missing({ situation, alive, stopped, running, said, needed, total }: Le
     {
       severity: 'critical',
       evidence: [
-        ...stopped.map((view) =>
-          snapEvidence(view, { shows: 'stopped-voter', active: view.facts.unit?.activeState ?? null }),
+        ...stopped.map((memberContext) =>
+          snapEvidence(memberContext, {
+            shows: 'stopped-voter',
+            active: memberContext.facts.unit?.activeState ?? null,
+          }),
         ),
-        ...said,
+        ...noLeaderEvidence,
       ],
-      command: commandTo('status', situation.cluster),
+      command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
-/** What a living daemon itself says of a missing leader, now. */
-function leaderless(view: ReachedView): readonly Evidence[] {
-  const parts = view.facts.failedParts.filter((part) => NO_LEADER_TEXT.test(part.text));
+/** Returns current evidence, from a running daemon's API errors and log, that it cannot find a leader. */
+function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence[] {
+  const parts = memberContext.facts.failedParts.filter((part) => NO_LEADER_TEXT.test(part.text));
   const fromParts = parts.map((part) => ({
-    member: view.member,
+    member: memberContext.member,
     source: 'api' as const,
-    at: view.observation.at,
+    at: memberContext.observation.at,
     says: { shows: 'quote' as const, text: part.text },
   }));
-  const line = newestLine(view.facts, WAITING_FOR_LEADER);
-  if (line === null || !isRecent(line, memberNow(view.observation))) return fromParts;
-  // A daemon that is not ready: what it waits for is in its newest line. On a serving one only a fresh line is not of its start.
-  const fresh = line.at !== null && memberNow(view.observation) - line.at < FRESH_MS;
-  if (isServing(view) ? !fresh : waitsFor(view.facts) !== 'leader') return fromParts;
-  return [...fromParts, logEvidence(view.member, line)];
+  const line = findNewestLine(memberContext.facts, WAITING_FOR_LEADER);
+  if (line === null || !isRecentLine(line, getMemberTime(memberContext.observation))) return fromParts;
+  // If the daemon is not ready, its newest line shows what it is waiting for. If it is online, only a fresh line
+  // counts, because older lines date from its startup.
+  const fresh = line.at !== null && getMemberTime(memberContext.observation) - line.at < NO_LEADER_MAX_AGE_MS;
+  if (isMemberOnline(memberContext) ? !fresh : getWaitReason(memberContext.facts) !== 'leader') return fromParts;
+  return [...fromParts, logEvidence(memberContext.member, line)];
 }
 
-/** The voters as a member's local database lists them; null when nobody's could be read. */
-function votersOf(situation: Situation): Voters | null {
-  const lists = situation.reached.flatMap((view) =>
-    view.facts.raft === null ? [] : [{ view, raft: view.facts.raft }],
+/** Returns the voters as listed in a member's local database, or null if no such list could be read. */
+function findVoters(context: DiagnosisContext): Voters | null {
+  const lists = context.reached.flatMap((memberContext) =>
+    memberContext.facts.raft === null ? [] : [{ view: memberContext, raft: memberContext.facts.raft }],
   );
-  const best = lists.find(({ view }) => isServing(view)) ?? lists[0];
-  const voters = best?.raft.filter((node) => node.role === 'voter') ?? [];
+  const best = lists.find(({ view }) => isMemberOnline(view)) ?? lists[0];
+  const voters = best?.raft.filter((raftNode) => raftNode.role === 'voter') ?? [];
   if (voters.length === 0) return null;
-  const stopped = situation.reached.filter(
-    (view) => view.phase === 'stopped' && voters.some((node) => isNodeOf(node, view)),
+  const stopped = context.reached.filter(
+    (memberContext) =>
+      memberContext.phase === 'stopped' && voters.some((raftNode) => isRaftNodeOf(raftNode, memberContext)),
   );
   return { total: voters.length, nodes: voters, stopped };
 }
 
-function isNodeOf(node: RaftNode, view: ReachedView): boolean {
-  const address = view.facts.clusterAddress ?? view.row?.address ?? null;
-  return address === null ? node.name === view.member : node.address === address;
+function isRaftNodeOf(raftNode: RaftNode, memberContext: ReachableMember): boolean {
+  const address = memberContext.facts.clusterAddress ?? memberContext.row?.address ?? null;
+  return address === null ? raftNode.name === memberContext.member : raftNode.address === address;
 }
 
 /**
- * Members that say they serve while the cluster has not heard of them for longer than it tolerates. Down members are told of
- * elsewhere; OFFLINE right after a start disproves nothing, so a fresh start and a wholly stale table are information only.
+ * Reports online members whose last heartbeat is older than the offline threshold. Offline members are covered by other
+ * rules. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent start, or
+ * while all heartbeats are stale.
  */
-function heartbeatStale(situation: Situation): readonly Finding[] {
-  const threshold = offlineThresholdMs(situation);
-  const aged = situation.reached.flatMap((view) => {
-    const ageMs = heartbeatAgeMs(situation, view);
-    return isServing(view) && !standsAlone(view) && ageMs !== null ? [{ ...view, ageMs }] : [];
+function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
+  const threshold = getOfflineThresholdMs(context);
+  const withHeartbeat = context.reached.flatMap((memberContext) => {
+    const ageMs = getHeartbeatAgeMs(context, memberContext);
+    return isMemberOnline(memberContext) && !isStandalone(memberContext) && ageMs !== null
+      ? [{ ...memberContext, ageMs }]
+      : [];
   });
-  const stale = aged.filter((view) => view.ageMs > threshold);
+  const stale = withHeartbeat.filter((memberContext) => memberContext.ageMs > threshold);
   if (stale.length === 0) return [];
-  const fresh = stale.length < aged.length;
-  // A start explains silence for a while, and only for a while.
-  const explained = stale.every((view) => startedLately(view) || (!fresh && view.ageMs < STARTING_MS));
+  const fresh = stale.length < withHeartbeat.length;
+  // A recent start explains missing heartbeats, but only for a limited time.
+  const isExplainedByStart = stale.every(
+    (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
+  );
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'heartbeat-stale',
-        members: namesOf(stale),
+        members: memberNames(stale),
         says: {
           ages: stale.map(({ member, ageMs }) => ({ member, ageMs })),
           thresholdS: threshold / 1000,
           areOthersFresh: fresh,
-          isStart: explained,
+          isStart: isExplainedByStart,
         },
       },
       {
-        severity: explained ? 'info' : 'warning',
-        evidence: stale.flatMap((view) => {
-          const rows = situation.rows;
+        severity: isExplainedByStart ? 'info' : 'warning',
+        evidence: stale.flatMap((memberContext) => {
+          const rows = context.rows;
           if (rows === null) return [];
-          const says = {
+          const params = {
             shows: 'heartbeat',
-            of: view.member,
-            agoS: Math.round(view.ageMs / 1000),
+            of: memberContext.member,
+            agoS: Math.round(memberContext.ageMs / 1000),
             reader: rows.member,
             thresholdS: threshold / 1000,
           } as const;
-          return [{ member: view.member, source: 'row' as const, at: rows.at, says }];
+          return [{ member: memberContext.member, source: 'row' as const, at: rows.at, says: params }];
         }),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** A restart of the whole cluster takes some minutes at most until heartbeats go round, in ms. */
-const STARTING_MS = 5 * 60_000;
+/** After a restart of the whole cluster, heartbeats resume within this time. */
+const HEARTBEAT_STARTUP_MS = 5 * 60_000;
 
-/** Its log still shows failed or waiting starts of the last minutes, or the counter moved while we looked. */
-function startedLately(view: ReachedView): boolean {
-  const now = memberNow(view.observation);
-  const unit = view.facts.unit;
+/**
+ * Returns whether the log shows a failed or blocked start within the last minute, or the restart counter changed during
+ * the probe.
+ */
+function hasStartedRecently(memberContext: ReachableMember): boolean {
+  const now = getMemberTime(memberContext.observation);
+  const unit = memberContext.facts.unit;
   if (unit !== null && unit.restartsLater !== null && unit.restarts !== unit.restartsLater) return true;
-  return view.facts.log.some(
+  return memberContext.facts.log.some(
     (line) =>
       line.at !== null && now - line.at < 60_000 && ['fatal', 'blocked', 'fatal_refuse'].includes(line.severity),
   );

@@ -1,118 +1,150 @@
 /**
- * Members that did not answer. That says nothing about LXD on them: a partition between here and there looks the same as a dead
- * host. What the cluster itself last heard of such a member is told beside it, where somebody's live table shows it.
+ * Rules for members that Lockstep could not reach. This implies nothing about LXD on them, because a network partition
+ * looks the same as a dead host. If another member supplied a live nodes table, the finding includes the unreachable
+ * member's last heartbeat.
  */
-import { type Evidence, type Finding, findingOf, type Severity } from '../finding/finding.ts';
-import type { Reach } from '../observation/observation.ts';
-import type { Told } from '../message-params/index.ts';
-import { commandTo } from '../finding/remediation.ts';
-import type { MemberView, Situation } from './situation.ts';
-import { clusterWorks } from './skew.ts';
-import { namesOf, sshEvidence } from './text.ts';
+import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
+import type { Reachability } from '../observation/observation.ts';
+import type { FindingData } from '../message-params/index.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { MemberContext, DiagnosisContext } from './situation.ts';
+import { isClusterOperational } from './skew.ts';
+import { memberNames, sshEvidence } from './text.ts';
 
-/** Above this difference between clocks LXD warns, ages of heartbeats mean nothing, and no change is made; in ms. */
-export const CLOCK_LIMIT_MS = 5_000;
+/**
+ * Maximum tolerated clock skew. Above it, LXD logs a warning, heartbeat ages are meaningless, and Lockstep makes no
+ * changes.
+ */
+export const MAX_CLOCK_SKEW_MS = 5_000;
 
-/** LXD's default for `cluster.offline_threshold`, in s. */
-const OFFLINE_THRESHOLD_S = 20;
+/** LXD's default for `cluster.offline_threshold`. */
+const DEFAULT_OFFLINE_THRESHOLD_S = 20;
 
-export function reachRules(situation: Situation): readonly Finding[] {
-  return [...unreachable(situation), ...authFailed(situation), ...hostKeys(situation), ...sudoRefused(situation)];
-}
-
-function withReach(situation: Situation, ...kinds: readonly Reach['kind'][]): readonly MemberView[] {
-  return situation.members.filter((view) => kinds.includes(view.observation.reach.kind));
-}
-
-/** Nobody at all, or nobody who serves, leaves nothing to fall back on. */
-function severityOf(situation: Situation): Severity {
-  return clusterWorks(situation) ? 'warning' : 'critical';
-}
-
-function unreachable(situation: Situation): readonly Finding[] {
-  const named = withReach(situation, 'unreachable', 'timed-out', 'lost');
-  if (named.length === 0) return [];
-  const all = named.length === situation.members.length;
-  const heard = all ? [] : named.map((view) => heartbeatOf(situation, view)).filter((one) => one !== null);
+export function connectivityRules(context: DiagnosisContext): readonly Finding[] {
   return [
-    findingOf(
+    ...checkUnreachable(context),
+    ...checkAuthFailed(context),
+    ...checkHostKeys(context),
+    ...checkSudoRefused(context),
+  ];
+}
+
+function filterByReachability(
+  context: DiagnosisContext,
+  ...kinds: readonly Reachability['kind'][]
+): readonly MemberContext[] {
+  return context.members.filter((node) => kinds.includes(node.observation.reach.kind));
+}
+
+/** A connectivity problem is a warning while the cluster still works, and critical otherwise. */
+function getSeverity(context: DiagnosisContext): Severity {
+  return isClusterOperational(context) ? 'warning' : 'critical';
+}
+
+function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'unreachable', 'timed-out', 'lost');
+  if (affected.length === 0) return [];
+  const areAllUnreachable = affected.length === context.members.length;
+  const heartbeats = areAllUnreachable
+    ? []
+    : affected.map((node) => findLastHeartbeat(context, node)).filter((one) => one !== null);
+  return [
+    createFinding(
       {
         kind: 'member-unreachable',
-        members: namesOf(named),
-        says: { isEverybody: all, heard: heard.map(({ says }) => says) },
+        members: memberNames(affected),
+        says: { isEverybody: areAllUnreachable, heard: heartbeats.map(({ says }) => says) },
       },
       {
-        severity: severityOf(situation),
-        evidence: [...named.map(sshEvidence), ...heard.map(({ evidence }) => evidence)],
-        command: commandTo('status', situation.cluster),
+        severity: getSeverity(context),
+        evidence: [...affected.map(sshEvidence), ...heartbeats.map(({ evidence }) => evidence)],
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-type Heard = Told<'member-unreachable'>['says']['heard'][number];
+type LastHeartbeat = FindingData<'member-unreachable'>['says']['heard'][number];
 
-/** What a live table says of the last heartbeat of a member that we can't reach ourselves. */
-function heartbeatOf(situation: Situation, view: MemberView): { says: Heard; evidence: Evidence } | null {
-  const rows = situation.rows;
-  const age = heartbeatAgeMs(situation, view);
+/** Returns the last heartbeat of an unreachable member according to the live nodes table, or null if unknown. */
+function findLastHeartbeat(
+  context: DiagnosisContext,
+  node: MemberContext,
+): { says: LastHeartbeat; evidence: Evidence } | null {
+  const rows = context.rows;
+  const age = getHeartbeatAgeMs(context, node);
   if (rows === null || age === null) return null;
   const agoS = Math.max(0, Math.round(age / 1000));
   return {
-    says: { member: view.member, agoS, isLost: age > offlineThresholdMs(situation) },
+    says: { member: node.member, agoS, isLost: age > getOfflineThresholdMs(context) },
     evidence: {
-      member: view.member,
+      member: node.member,
       source: 'row',
       at: rows.at,
-      says: { shows: 'heartbeat', of: view.member, agoS, reader: rows.member, thresholdS: null },
+      says: { shows: 'heartbeat', of: node.member, agoS, reader: rows.member, thresholdS: null },
     },
   };
 }
 
 /**
- * Age of the member's heartbeat when the live table was read; null without one, and where the members' clocks differ. The leader
- * writes heartbeats with its own clock and who leads is not known here, so the middle of the members' clocks stands for it.
+ * Returns the age of the member's heartbeat at the time of the live table read. Null if there was no live read or the
+ * members' clocks are skewed. The leader writes heartbeats with its own clock, and the leader is not known here, so the
+ * median of the members' clocks is used instead.
  */
-export function heartbeatAgeMs(situation: Situation, view: MemberView): number | null {
-  const rows = situation.rows;
-  const beat = view.row?.heartbeatMs ?? null;
-  if (rows === null || rows.source !== 'live' || beat === null) return null;
-  const offsets = situation.reached.flatMap((one) => one.facts.clockOffsetMs ?? []).toSorted((a, b) => a - b);
+export function getHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext): number | null {
+  const rows = context.rows;
+  const heartbeat = node.row?.heartbeatMs ?? null;
+  if (rows === null || rows.source !== 'live' || heartbeat === null) return null;
+  const offsets = context.reached.flatMap((one) => one.facts.clockOffsetMs ?? []).toSorted((a, b) => a - b);
   const first = offsets[0] ?? 0;
-  if ((offsets.at(-1) ?? 0) - first > CLOCK_LIMIT_MS) return null;
-  return rows.at + (offsets[Math.floor(offsets.length / 2)] ?? 0) - beat;
+  if ((offsets.at(-1) ?? 0) - first > MAX_CLOCK_SKEW_MS) return null;
+  return rows.at + (offsets[Math.floor(offsets.length / 2)] ?? 0) - heartbeat;
 }
 
-export function offlineThresholdMs(situation: Situation): number {
-  const set = situation.reached
-    .map((view) => view.facts.settings?.offlineThresholdS ?? null)
+export function getOfflineThresholdMs(context: DiagnosisContext): number {
+  const configured = context.reached
+    .map((node) => node.facts.settings?.offlineThresholdS ?? null)
     .find((one) => one !== null);
-  return (set ?? OFFLINE_THRESHOLD_S) * 1000;
+  return (configured ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000;
 }
 
-function authFailed(situation: Situation): readonly Finding[] {
-  const named = withReach(situation, 'auth-failed');
-  return refused(named, { kind: 'auth-failed', members: namesOf(named), says: {} }, severityOf(situation));
+function checkAuthFailed(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'auth-failed');
+  return reportAccessDenied(
+    affected,
+    { kind: 'auth-failed', members: memberNames(affected), says: {} },
+    getSeverity(context),
+  );
 }
 
-function sudoRefused(situation: Situation): readonly Finding[] {
-  const named = withReach(situation, 'sudo-refused');
-  return refused(named, { kind: 'sudo-refused', members: namesOf(named), says: {} }, severityOf(situation));
+function checkSudoRefused(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'sudo-refused');
+  return reportAccessDenied(
+    affected,
+    { kind: 'sudo-refused', members: memberNames(affected), says: {} },
+    getSeverity(context),
+  );
 }
 
-function hostKeys(situation: Situation): readonly Finding[] {
+function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
   return (['changed', 'revoked', 'unknown', 'known-hosts-unreadable'] as const).flatMap((reason) => {
-    const named = situation.members.filter((view) => {
-      const { reach } = view.observation;
+    const affected = context.members.filter((node) => {
+      const { reach } = node.observation;
       return reach.kind === 'host-key-refused' && reach.reason === reason;
     });
-    const isGrave = reason === 'changed' || reason === 'revoked';
-    const told = { kind: 'host-key-changed', members: namesOf(named), says: { reason } } as const;
-    return refused(named, told, isGrave ? 'critical' : severityOf(situation));
+    const isCritical = reason === 'changed' || reason === 'revoked';
+    const findingData = { kind: 'host-key-changed', members: memberNames(affected), says: { reason } } as const;
+    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getSeverity(context));
   });
 }
 
-function refused(named: readonly MemberView[], told: Told, severity: Severity): readonly Finding[] {
-  if (named.length === 0) return [];
-  return [findingOf(told, { severity, evidence: named.map(sshEvidence), command: commandTo('doctor') })];
+function reportAccessDenied(
+  affected: readonly MemberContext[],
+  findingData: FindingData,
+  severity: Severity,
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding(findingData, { severity, evidence: affected.map(sshEvidence), command: buildNextCommand('doctor') }),
+  ];
 }

@@ -1,12 +1,13 @@
 /**
- * Which copy of the `nodes` table to believe. A live read goes through the leader and proves a quorum; a dump on disk is as old
- * as the last shutdown of the voter that holds it, so it is used only when nobody can be asked, and its age goes with it.
+ * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A dump on
+ * disk dates from the last shutdown of the voter that holds it, so it is used only if no live read succeeded, and it
+ * carries its timestamp.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, NodeRow, NodesTable } from '../observation/observation.ts';
-import type { ChosenRows } from './types.ts';
+import type { ChosenNodesTable } from './types.ts';
 
-const STANDALONE = '0.0.0.0';
+const STANDALONE_ADDRESS = '0.0.0.0';
 
 interface Candidate {
   readonly member: MemberName;
@@ -14,57 +15,67 @@ interface Candidate {
   readonly ready: boolean;
 }
 
-/** Live from a serving member, else any live one, else the most advanced dump; of several of one rank the newest. */
-export function chooseRows(observation: ClusterObservation): ChosenRows | null {
-  const all = candidates(observation);
+/**
+ * Prefers a live read from an online member, then any live read, then the most up-to-date dump. Ties go to the newest
+ * copy.
+ */
+export function chooseNodesTable(observation: ClusterObservation): ChosenNodesTable | null {
+  const all = listCandidates(observation);
   const live = all.filter((one) => one.table.source === 'live');
-  const best = newest(live.filter((one) => one.ready)) ?? newest(live) ?? newest(mostAdvanced(all));
+  const best = pickNewest(live.filter((one) => one.ready)) ?? pickNewest(live) ?? pickNewest(filterMostCurrent(all));
   return best === null ? null : { ...best.table, member: best.member };
 }
 
-/** Live reads of other members that show other versions or states than the chosen one. */
-export function disagreeingReads(observation: ClusterObservation, chosen: ChosenRows | null): readonly ChosenRows[] {
+/** Returns the live reads whose rows differ from the chosen table, ignoring heartbeats. */
+export function listConflictingReads(
+  observation: ClusterObservation,
+  chosen: ChosenNodesTable | null,
+): readonly ChosenNodesTable[] {
   if (chosen === null) return [];
-  return candidates(observation)
+  return listCandidates(observation)
     .filter((one) => one.table.source === 'live')
-    .filter((one) => contentOf(one.table.rows) !== contentOf(chosen.rows))
+    .filter((one) => serializeRows(one.table.rows) !== serializeRows(chosen.rows))
     .map((one) => ({ ...one.table, member: one.member }));
 }
 
-function candidates(observation: ClusterObservation): readonly Candidate[] {
+function listCandidates(observation: ClusterObservation): readonly Candidate[] {
   return observation.members.flatMap(({ member, facts }) => {
     if (facts === null || facts.nodes === null || facts.clustered === false) return [];
-    // An empty table is a truncated dump, not a cluster without members; a server on its own has one row without an address.
-    if (facts.nodes.rows.every((row) => row.address === STANDALONE)) return [];
-    return [{ member, table: onOurClock(facts.nodes, facts.clockOffsetMs ?? 0), ready: facts.ready === 'ready' }];
+    // Skip an empty table, which is a truncated dump, and the table of a standalone server, which has one row without a
+    // real address.
+    if (facts.nodes.rows.every((row) => row.address === STANDALONE_ADDRESS)) return [];
+    return [{ member, table: toLocalClock(facts.nodes, facts.clockOffsetMs ?? 0), ready: facts.ready === 'ready' }];
   });
 }
 
-/** A dump carries the member's time: take its clock's offset off, so that dumps compare. */
-function onOurClock(table: NodesTable, offsetMs: number): NodesTable {
+/**
+ * Converts a dump's timestamp from the member's clock to Lockstep's clock, so that dumps from different members can be
+ * compared.
+ */
+function toLocalClock(table: NodesTable, offsetMs: number): NodesTable {
   return table.source === 'live' ? table : { ...table, at: table.at - offsetMs };
 }
 
 /**
- * A voter that exits before it has replayed its log dumps the state of its last raft snapshot, which can be hours older than the file.
- * The heartbeats in a dump tell how far it really is.
+ * Returns the dumps with the newest heartbeat. A voter that exits before replaying its log dumps the state of its last
+ * raft snapshot, which can be hours older than the file. The heartbeats in a dump show how current it really is.
  */
-function mostAdvanced(dumps: readonly Candidate[]): readonly Candidate[] {
-  const latest = Math.max(...dumps.map(lastHeartbeat));
-  return dumps.filter((one) => lastHeartbeat(one) === latest);
+function filterMostCurrent(dumps: readonly Candidate[]): readonly Candidate[] {
+  const latest = Math.max(...dumps.map(getLastHeartbeat));
+  return dumps.filter((one) => getLastHeartbeat(one) === latest);
 }
 
-function lastHeartbeat({ table }: Candidate): number {
+function getLastHeartbeat({ table }: Candidate): number {
   return Math.max(0, ...table.rows.map(({ heartbeatMs }) => heartbeatMs ?? 0));
 }
 
-function newest(tables: readonly Candidate[]): Candidate | null {
+function pickNewest(tables: readonly Candidate[]): Candidate | null {
   let best: Candidate | null = null;
   for (const one of tables) if (best === null || one.table.at > best.table.at) best = one;
   return best;
 }
 
-function contentOf(rows: readonly NodeRow[]): string {
+function serializeRows(rows: readonly NodeRow[]): string {
   return rows
     .map((row) => JSON.stringify([row.id, row.name, row.address, row.schema, row.apiExtensions, row.state]))
     .sort()

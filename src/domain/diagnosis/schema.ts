@@ -1,124 +1,143 @@
 /**
- * Schema trouble, which no change of counts can repair: the global schema above a binary (`schema-newer`), schema and count that
- * disagree in direction (`schema-inconsistent`), and a local database above its binary (`local-schema-newer`).
+ * Rules for schema problems, which changing the recorded API extension counts cannot fix: the global schema is newer
+ * than a binary supports (`schema-newer`), schema version and extension count differ in opposite directions
+ * (`schema-inconsistent`), or a local database is newer than its binary (`local-schema-newer`).
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { currentFatal, type ReachedView, type Situation } from './situation.ts';
-import { comparedRows, known, type KnownView } from './skew.ts';
-import { askCommand } from './target.ts';
-import { binaryEvidence, logEvidence, namesOf, rowEvidence } from './text.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './skew.ts';
+import { suggestCheckCommand } from './target.ts';
+import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './text.ts';
 
-export function schemaRules(situation: Situation): readonly Finding[] {
-  return [...schemaNewer(situation), ...inconsistent(situation), ...localNewer(situation)];
+export function schemaRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];
 }
 
-function schemaNewer(situation: Situation): readonly Finding[] {
-  const top = Math.max(unknownSchema(situation), ...situation.reached.map(loggedSchema));
-  const older = situation.reached.filter((view) => isBelow(view, top) || failedWith(view, 'schema_too_new') !== null);
+function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
+  const requiredSchema = Math.max(getRequiredSchema(context), ...context.reached.map(getLoggedSchema));
+  const older = context.reached.filter(
+    (node) => hasOlderSchema(node, requiredSchema) || findFailure(node, 'schema_too_new') !== null,
+  );
   if (older.length === 0) return [];
-  const allBelow = older.every((view) => isBelow(view, top));
-  const database = situation.rows?.databaseSchema ?? null;
+  const areAllOlder = older.every((node) => hasOlderSchema(node, requiredSchema));
+  const database = context.rows?.databaseSchema ?? null;
   return [
-    findingOf(
-      { kind: 'schema-newer', members: namesOf(older), says: { schema: allBelow ? top : null } },
+    createFinding(
+      { kind: 'schema-newer', members: memberNames(older), says: { schema: areAllOlder ? requiredSchema : null } },
       {
         severity: 'critical',
         evidence: [
-          ...rowEvidence(situation),
-          ...databaseEvidence(situation, database),
+          ...rowEvidence(context),
+          ...databaseEvidence(context, database),
           ...older.map(binaryEvidence),
-          ...older.flatMap((view) => failureEvidence(view, 'schema_too_new')),
+          ...older.flatMap((node) => failureEvidence(node, 'schema_too_new')),
         ],
-        command: askCommand(situation, top),
+        command: suggestCheckCommand(context, requiredSchema),
       },
     ),
   ];
 }
 
-function isBelow(view: ReachedView, schema: number): boolean {
-  const own = view.installed?.schema ?? null;
-  return own !== null && own < schema;
+function hasOlderSchema(node: ReachableMember, schema: number): boolean {
+  const installedSchema = node.installed?.schema ?? null;
+  return installedSchema !== null && installedSchema < schema;
 }
 
-/** The number in the newest fatal line, when that is about the schema: `schema version '73' is more recent than expected '60'`. */
-function loggedSchema(view: ReachedView): number {
-  const line = currentFatal(view);
+/**
+ * Returns the database schema version from the current fatal line, such as 73 in `schema version '73' is more recent
+ * than expected '60'`. Returns 0 for any other line.
+ */
+function getLoggedSchema(node: ReachableMember): number {
+  const line = findCurrentFatal(node);
   const number = line?.pattern === 'schema_too_new' ? (line.captures[0] ?? '') : '';
   return /^\d{1,4}$/.test(number) ? Number(number) : 0;
 }
 
 /**
- * The highest schema that the database has or a row claims. A row that only says what its own member has installed is an upgrade
- * under way: the database itself is converted when the last member has come along.
+ * Returns the highest schema version of the database or of any row. Rows that only reflect their own member's installed
+ * binary are ignored: they indicate an upgrade in progress, and the database is not converted until the last member is
+ * upgraded.
  */
-function unknownSchema(situation: Situation): number {
-  const rows = situation.rows;
+function getRequiredSchema(context: DiagnosisContext): number {
+  const rows = context.rows;
   if (rows === null) return 0;
-  const owners = new Map<string, number>(known(situation).map((view) => [view.member, view.installed.schema ?? 0]));
-  const claimed = rows.rows.filter((row) => (owners.get(row.name) ?? 0) < row.schema).map((row) => row.schema);
-  return Math.max(rows.databaseSchema ?? 0, ...claimed);
+  const installedSchemas = new Map<string, number>(
+    listMeasuredMembers(context).map((node) => [node.member, node.installed.schema ?? 0]),
+  );
+  const rowSchemas = rows.rows
+    .filter((row) => (installedSchemas.get(row.name) ?? 0) < row.schema)
+    .map((row) => row.schema);
+  return Math.max(rows.databaseSchema ?? 0, ...rowSchemas);
 }
 
-function databaseEvidence(situation: Situation, schema: number | null): readonly Evidence[] {
-  const rows = situation.rows;
+function databaseEvidence(context: DiagnosisContext, schema: number | null): readonly Evidence[] {
+  const rows = context.rows;
   if (rows === null || schema === null) return [];
   return [{ member: rows.member, source: 'row', at: rows.at, says: { shows: 'database-schema', schema } }];
 }
 
-/** One has the higher schema, another the higher count: fatal before and after the fix. */
-function inconsistent(situation: Situation): readonly Finding[] {
-  const rows = comparedRows(situation);
-  const crossed = known(situation).filter((view) => rows.some((row) => row.name !== view.member && crosses(view, row)));
-  const said = situation.reached.filter((view) => failedWith(view, 'inconsistent') !== null);
-  const named = situation.reached.filter(
-    (view) => said.includes(view) || crossed.some((one) => one.member === view.member),
+/**
+ * Reports members with a newer schema but fewer API extensions than another member's row, or the reverse. This is fatal
+ * with or without the downgrade fix.
+ */
+function checkSchemaInconsistent(context: DiagnosisContext): readonly Finding[] {
+  const rows = listComparedRows(context);
+  const conflicting = listMeasuredMembers(context).filter((node) =>
+    rows.some((row) => row.name !== node.member && conflictsWithRow(node, row)),
   );
-  if (named.length === 0) return [];
+  const loggedInconsistent = context.reached.filter((node) => findFailure(node, 'inconsistent') !== null);
+  const affected = context.reached.filter(
+    (node) => loggedInconsistent.includes(node) || conflicting.some((one) => one.member === node.member),
+  );
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'schema-inconsistent', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'schema-inconsistent', members: memberNames(affected), says: {} },
       {
         severity: 'critical',
         evidence: [
-          ...rowEvidence(situation),
-          ...named.map(binaryEvidence),
-          ...named.flatMap((view) => failureEvidence(view, 'inconsistent')),
+          ...rowEvidence(context),
+          ...affected.map(binaryEvidence),
+          ...affected.flatMap((node) => failureEvidence(node, 'inconsistent')),
         ],
-        command: commandTo('explain', situation.cluster),
+        command: buildNextCommand('explain', context.cluster),
       },
     ),
   ];
 }
 
-function crosses(view: KnownView, row: { readonly schema: number; readonly apiExtensions: number }): boolean {
-  const { schema, extensions } = view.installed;
+function conflictsWithRow(
+  node: MeasuredMember,
+  row: { readonly schema: number; readonly apiExtensions: number },
+): boolean {
+  const { schema, extensions } = node.installed;
   if (schema === null) return false;
   return (schema - row.schema) * (extensions - row.apiExtensions) < 0;
 }
 
-function localNewer(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => failedWith(view, 'schema_too_new_local') !== null);
-  if (named.length === 0) return [];
+function checkLocalSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => findFailure(node, 'schema_too_new_local') !== null);
+  if (affected.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'local-schema-newer', members: namesOf(named), says: {} },
+    createFinding(
+      { kind: 'local-schema-newer', members: memberNames(affected), says: {} },
       {
         severity: 'critical',
-        evidence: named.flatMap((view) => [binaryEvidence(view), ...failureEvidence(view, 'schema_too_new_local')]),
-        command: askCommand(situation),
+        evidence: affected.flatMap((node) => [binaryEvidence(node), ...failureEvidence(node, 'schema_too_new_local')]),
+        command: suggestCheckCommand(context),
       },
     ),
   ];
 }
 
-/** The newest failed start of a member that does not serve, when it has this cause. */
-function failedWith(view: ReachedView, pattern: string): Evidence | null {
-  const line = currentFatal(view);
-  return line?.pattern === pattern ? logEvidence(view.member, line) : null;
+/** Returns log evidence if the member is offline and its newest failed start matches the pattern, otherwise null. */
+function findFailure(node: ReachableMember, pattern: string): Evidence | null {
+  const line = findCurrentFatal(node);
+  return line?.pattern === pattern ? logEvidence(node.member, line) : null;
 }
 
-function failureEvidence(view: ReachedView, pattern: string): readonly Evidence[] {
-  const evidence = failedWith(view, pattern);
+function failureEvidence(node: ReachableMember, pattern: string): readonly Evidence[] {
+  const evidence = findFailure(node, pattern);
   return evidence === null ? [] : [evidence];
 }

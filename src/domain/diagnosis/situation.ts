@@ -1,10 +1,10 @@
 /**
- * The observation with what the first look makes of it: the table that is believed and an assessment per member. Every group of
- * rules takes a `Situation` and gives findings; nothing here judges.
+ * Builds the input of the diagnosis rules: the observation, the chosen nodes table and an assessment of each member.
+ * Every rule group takes a `DiagnosisContext` and returns findings. This module produces no findings itself.
  */
 import type { ClusterName } from '../common/ids.ts';
 import {
-  UNREAD_VERSION,
+  UNREADABLE_VERSION,
   type ClusterObservation,
   type LogFact,
   type MemberFacts,
@@ -12,43 +12,46 @@ import {
   type NodeRow,
 } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { hasFix } from './fix.ts';
-import { installedCount, runningCount } from './binary.ts';
-import { isRecent, newestFatal, newestTrouble } from './log.ts';
-import { daemonPhase } from './phase.ts';
-import { chooseRows } from './rows.ts';
-import type { ChosenRows, MemberAssessment } from './types.ts';
-import { explainLostLeader } from './lost-leader.ts';
+import { hasDowngradeFix } from './fix.ts';
+import { getInstalledCount, getRunningCount } from './binary.ts';
+import { isRecentLine, findNewestFatal, findUnrecognizedError } from './log.ts';
+import { getDaemonPhase } from './phase.ts';
+import { chooseNodesTable } from './rows.ts';
+import type { ChosenNodesTable, MemberAssessment } from './types.ts';
+import { relabelLostLeaderErrors } from './lost-leader.ts';
 
-/** A configured member: what was seen of it and what it was taken for. */
-export interface MemberView extends MemberAssessment {
+/** A configured member's assessment together with its raw observation. */
+export interface MemberContext extends MemberAssessment {
   readonly observation: MemberObservation;
 }
 
-/** A member that answered with facts. */
-export interface ReachedView extends MemberView {
+/** A member whose probe returned facts. */
+export interface ReachableMember extends MemberContext {
   readonly facts: MemberFacts;
 }
 
-export interface Situation {
+export interface DiagnosisContext {
   readonly cluster: ClusterName;
   readonly observation: ClusterObservation;
   readonly releases: ReleaseTable;
-  readonly rows: ChosenRows | null;
-  /** In configuration order. */
-  readonly members: readonly MemberView[];
-  /** Those that answered. */
-  readonly reached: readonly ReachedView[];
+  readonly rows: ChosenNodesTable | null;
+  /** All configured members, in configuration order. */
+  readonly members: readonly MemberContext[];
+  /** The members whose probe returned facts. */
+  readonly reached: readonly ReachableMember[];
 }
 
-export function situationOf(seen: ClusterObservation, releases: ReleaseTable): Situation {
-  const observation = explainLostLeader({ ...seen, members: seen.members.map(onlyAnswered) });
-  const rows = chooseRows(observation);
+export function buildDiagnosisContext(rawObservation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
+  const observation = relabelLostLeaderErrors({
+    ...rawObservation,
+    members: rawObservation.members.map(dropFactsIfUnreachable),
+  });
+  const rows = chooseNodesTable(observation);
   const assessed = observation.members.map((member) => ({
-    ...assess(member, observation.members, rows, releases),
+    ...assessMember(member, observation.members, rows, releases),
     observation: member,
   }));
-  const members = assessed.map((view) => ({ ...view, hasFix: view.hasFix ?? fixOfSameBuild(view, assessed) }));
+  const members = assessed.map((node) => ({ ...node, hasFix: node.hasFix ?? getFixFromSameBuild(node, assessed) }));
   const reached = members.flatMap((member) => {
     const facts = member.observation.facts;
     return facts === null ? [] : [{ ...member, facts }];
@@ -56,8 +59,11 @@ export function situationOf(seen: ClusterObservation, releases: ReleaseTable): S
   return { cluster: observation.cluster, observation, releases, rows, members, reached };
 }
 
-/** What the log of another member with the very same build has shown. */
-function fixOfSameBuild(own: MemberAssessment, all: readonly MemberAssessment[]): boolean | null {
+/**
+ * Returns the downgrade fix status of another member with the same revision and architecture, whose log may have
+ * revealed it.
+ */
+function getFixFromSameBuild(own: MemberAssessment, all: readonly MemberAssessment[]): boolean | null {
   const same = all.filter(
     (one) =>
       one.hasFix !== null &&
@@ -68,42 +74,42 @@ function fixOfSameBuild(own: MemberAssessment, all: readonly MemberAssessment[])
   return same[0]?.hasFix ?? null;
 }
 
-/** The member's clock at the moment of its answer: the clock of its log lines. */
-export function memberNow(observation: MemberObservation): number {
+/** Returns the time of the probe response on the member's clock, which is also the clock of its log lines. */
+export function getMemberTime(observation: MemberObservation): number {
   return observation.at + (observation.facts?.clockOffsetMs ?? 0);
 }
 
-/** Facts count only when they came with an answer. */
-function onlyAnswered(member: MemberObservation): MemberObservation {
+/** Discards a member's facts unless its probe succeeded. */
+function dropFactsIfUnreachable(member: MemberObservation): MemberObservation {
   return member.reach.kind === 'answered' ? member : { ...member, facts: null };
 }
 
-function assess(
+function assessMember(
   own: MemberObservation,
   all: readonly MemberObservation[],
-  rows: ChosenRows | null,
+  rows: ChosenNodesTable | null,
   releases: ReleaseTable,
 ): MemberAssessment {
   const facts = own.facts;
   const row = rows?.rows.find((one) => one.name === own.member) ?? null;
-  if (facts === null) return unseen(own, row);
-  const installed = installedCount(own, all, releases);
+  if (facts === null) return assessUnreachable(own, row);
+  const installed = getInstalledCount(own, all, releases);
   return {
     member: own.member,
     reachable: true,
-    phase: daemonPhase(facts, memberNow(own)),
+    phase: getDaemonPhase(facts, getMemberTime(own)),
     installed,
-    running: runningCount(facts),
+    running: getRunningCount(facts),
     row,
-    version: facts.snap === null || facts.snap.version === UNREAD_VERSION ? null : facts.snap.version,
+    version: facts.snap === null || facts.snap.version === UNREADABLE_VERSION ? null : facts.snap.version,
     revision: facts.snap?.revision ?? null,
     architecture: facts.architecture,
-    hasFix: hasFix(facts, installed, releases),
+    hasFix: hasDowngradeFix(facts, installed, releases),
     instances: facts.instances?.running.length ?? null,
   };
 }
 
-function unseen(own: MemberObservation, row: NodeRow | null): MemberAssessment {
+function assessUnreachable(own: MemberObservation, row: NodeRow | null): MemberAssessment {
   return {
     member: own.member,
     reachable: false,
@@ -120,15 +126,15 @@ function unseen(own: MemberObservation, row: NodeRow | null): MemberAssessment {
 }
 
 /**
- * The line that says why this member is down now; null for one that serves, and for one that was stopped in good order, whose last
- * failure is history. A unit that gave up keeps its cause however old it is.
+ * Returns the log line that explains why the member is currently offline. Null if the member is online or was stopped
+ * cleanly, since any earlier failure is then irrelevant. For a failed unit the cause is returned regardless of its age.
  */
-export function currentFatal(view: ReachedView): LogFact | null {
-  const { facts, phase } = view;
+export function findCurrentFatal(node: ReachableMember): LogFact | null {
+  const { facts, phase } = node;
   if (phase === 'serving') return null;
-  const gaveUp = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
-  const line = newestFatal(facts) ?? (phase === 'crash-looping' || gaveUp ? newestTrouble(facts) : null);
+  const hasFailed = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
+  const line = findNewestFatal(facts) ?? (phase === 'crash-looping' || hasFailed ? findUnrecognizedError(facts) : null);
   if (line === null) return null;
-  if (phase === 'stopped') return gaveUp ? line : null;
-  return isRecent(line, memberNow(view.observation)) ? line : null;
+  if (phase === 'stopped') return hasFailed ? line : null;
+  return isRecentLine(line, getMemberTime(node.observation)) ? line : null;
 }

@@ -1,60 +1,67 @@
 /**
- * Questions about versions that several rules ask: who counts what, which rows stand above, who is explained by what. No findings.
- * Start-up compares `state=0` rows only; LXD's own out-of-date check reads evacuated rows as well (lxd-facts §1, recovery rules).
+ * Queries about API extension counts, schema versions and member state that several rules share. LXD's startup check
+ * compares only rows with `state=0`, while its out-of-date check also reads evacuated rows.
  */
 import type { NodeRow } from '../observation/observation.ts';
-import type { ReachedView, Situation } from './situation.ts';
+import type { ReachableMember, DiagnosisContext } from './situation.ts';
 import type { InstalledCount } from './types.ts';
 
-export interface KnownView extends ReachedView {
+export interface MeasuredMember extends ReachableMember {
   readonly installed: InstalledCount;
 }
 
-/** Reached members whose installed count is known. */
-export function known(situation: Situation): readonly KnownView[] {
-  return situation.reached.flatMap((view) => (view.installed === null ? [] : [{ ...view, installed: view.installed }]));
+/** Returns the reachable members whose installed API extension count is known. */
+export function listMeasuredMembers(context: DiagnosisContext): readonly MeasuredMember[] {
+  return context.reached.flatMap((node) => (node.installed === null ? [] : [{ ...node, installed: node.installed }]));
 }
 
-/** Every configured member answered and its count is known. */
-export function allKnown(situation: Situation): boolean {
-  return situation.members.length > 0 && known(situation).length === situation.members.length;
+/** Returns whether every configured member is reachable and has a known API extension count. */
+export function areAllMeasured(context: DiagnosisContext): boolean {
+  return context.members.length > 0 && listMeasuredMembers(context).length === context.members.length;
 }
 
-export interface Common {
+export interface CommonCount {
   readonly extensions: number;
-  /** Null when no member's schema is known. */
+  /** Null if no member's schema version is known. */
   readonly schema: number | null;
 }
 
-/** The count and schema that all these members share; null when they differ or there are none. */
-export function commonCount(views: readonly KnownView[]): Common | null {
-  const first = views[0];
+/**
+ * Returns the API extension count and schema version that all given members share. Null if they differ or the list is
+ * empty.
+ */
+export function findCommonCount(nodes: readonly MeasuredMember[]): CommonCount | null {
+  const first = nodes[0];
   if (first === undefined) return null;
-  if (views.some((view) => view.installed.extensions !== first.installed.extensions)) return null;
-  const schemas = new Set(views.map((view) => view.installed.schema).filter((schema) => schema !== null));
+  if (nodes.some((node) => node.installed.extensions !== first.installed.extensions)) return null;
+  const schemas = new Set(nodes.map((node) => node.installed.schema).filter((schema) => schema !== null));
   if (schemas.size > 1) return null;
   return { extensions: first.installed.extensions, schema: [...schemas][0] ?? null };
 }
 
 /**
- * The count that a member brings into the cluster now: of the running daemon while it serves, else of the binary that its next
- * start runs. The bump of LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS counts in rows and checks, so it counts here.
+ * Returns the API extension count that a member currently presents to the cluster: that of the running daemon if it is
+ * online, otherwise that of the installed binary. Includes LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, because LXD applies it
+ * to rows and version checks.
  */
-export function effectiveCount(view: KnownView): number {
-  const bump = view.facts.extensionBump ?? 0;
+export function getEffectiveCount(node: MeasuredMember): number {
+  const bump = node.facts.extensionBump ?? 0;
   const count =
-    view.phase === 'serving' ? (view.running?.extensions ?? view.installed.extensions) : view.installed.extensions;
+    node.phase === 'serving' ? (node.running?.extensions ?? node.installed.extensions) : node.installed.extensions;
   return count + bump;
 }
 
-/** Rows that a starting daemon compares itself with. */
-export function comparedRows(situation: Situation): readonly NodeRow[] {
-  return (situation.rows?.rows ?? []).filter((row) => row.state === 'created' || row.state === 'unknown');
+/** Returns the rows that a starting daemon compares its own version with. */
+export function listComparedRows(context: DiagnosisContext): readonly NodeRow[] {
+  return (context.rows?.rows ?? []).filter((row) => row.state === 'created' || row.state === 'unknown');
 }
 
-/** Rows whose count is above `count` at the same schema, evacuated ones included, pending ones not. */
-export function rowsAbove(situation: Situation, common: Common): readonly NodeRow[] {
-  return (situation.rows?.rows ?? []).filter(
+/**
+ * Returns the rows with the same schema version as `common` but a higher API extension count. Includes evacuated rows
+ * and excludes pending rows.
+ */
+export function listRowsAbove(context: DiagnosisContext, common: CommonCount): readonly NodeRow[] {
+  return (context.rows?.rows ?? []).filter(
     (row) =>
       row.state !== 'pending' &&
       row.apiExtensions > common.extensions &&
@@ -62,32 +69,32 @@ export function rowsAbove(situation: Situation, common: Common): readonly NodeRo
   );
 }
 
-/** Some row or the database itself has a schema above the one of these binaries. */
-export function schemaAbove(situation: Situation, schema: number | null): boolean {
-  if (schema === null || situation.rows === null) return false;
-  return highestSchema(situation) > schema;
+/** Returns whether the database or any row has a newer schema version than `schema`. */
+export function hasNewerSchema(context: DiagnosisContext, schema: number | null): boolean {
+  if (schema === null || context.rows === null) return false;
+  return getHighestSchema(context) > schema;
 }
 
-export function highestSchema(situation: Situation): number {
-  const rows = situation.rows;
+export function getHighestSchema(context: DiagnosisContext): number {
+  const rows = context.rows;
   if (rows === null) return 0;
   return Math.max(rows.databaseSchema ?? 0, ...rows.rows.map((row) => row.schema));
 }
 
-export function isServing(view: { readonly phase: string }): boolean {
-  return view.phase === 'serving';
+export function isMemberOnline(node: { readonly phase: string }): boolean {
+  return node.phase === 'serving';
 }
 
-export function anyServes(situation: Situation): boolean {
-  return situation.members.some(isServing);
+export function isAnyMemberOnline(context: DiagnosisContext): boolean {
+  return context.members.some(isMemberOnline);
 }
 
-/** A serving member and a live read: the cluster works, at least in part. */
-export function clusterWorks(situation: Situation): boolean {
-  return anyServes(situation) && situation.rows?.source === 'live';
+/** Returns whether the cluster works at least partially: a member is online and the nodes table was read live. */
+export function isClusterOperational(context: DiagnosisContext): boolean {
+  return isAnyMemberOnline(context) && context.rows?.source === 'live';
 }
 
-/** Reached, and known not to serve. */
-export function isDown(view: ReachedView): boolean {
-  return view.phase === 'waiting' || view.phase === 'crash-looping' || view.phase === 'stopped';
+/** Returns whether a reachable member is known to be offline. */
+export function isMemberDown(node: ReachableMember): boolean {
+  return node.phase === 'waiting' || node.phase === 'crash-looping' || node.phase === 'stopped';
 }

@@ -1,190 +1,215 @@
-/** What snapd may do to LXD: another track, a broken snap, refreshes that nothing holds, or not for long. Its changes are in `changes.ts`. */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import { fitsChannel, releaseOf, snapTrackOf, trackOf } from '../observation/release.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { memberNow, type ReachedView, type Situation } from './situation.ts';
-import { isServing, known } from './skew.ts';
-import { askCommand } from './target.ts';
-import { groupBy, namesOf, oneLine, snapEvidence } from './text.ts';
+/**
+ * Rules for the state of the LXD snap: a wrong channel, a broken snap, blocked snap store access, and refreshes that
+ * are not held or whose hold expires soon. snapd changes are handled in `snap-changes.ts`.
+ */
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { matchesChannel, parseReleaseVersion, findSnapTrack, findTrack } from '../observation/release.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isMemberOnline, listMeasuredMembers } from './skew.ts';
+import { suggestCheckCommand } from './target.ts';
+import { groupBy, memberNames, toSingleLine, snapEvidence } from './text.ts';
 
-export function snapRules(situation: Situation): readonly Finding[] {
-  const differing = channelsDiffer(situation);
+export function snapRules(context: DiagnosisContext): readonly Finding[] {
+  const differing = checkChannelsDiffer(context);
   return [
-    ...(differing.length > 0 ? differing : channelMismatch(situation)),
-    ...broken(situation),
-    ...notHeld(situation),
-    ...heldForNow(situation),
-    ...storeClosed(situation),
+    ...(differing.length > 0 ? differing : checkChannelMismatch(context)),
+    ...checkBrokenSnap(context),
+    ...checkRefreshNotHeld(context),
+    ...checkHoldExpiring(context),
+    ...checkSnapStoreBlocked(context),
   ];
 }
 
 /**
- * A serving member that sees a higher row refreshes itself, past any hold, to the head of its channel (LXD's own cluster update, with a
- * random delay of up to 30 s after the next heartbeat). In s.
+ * Seconds within which an online member refreshes itself after it sees a newer row. LXD's cluster update ignores
+ * refresh holds and installs the head of the member's channel, after the next heartbeat plus a random delay of up to 30
+ * s.
  */
 export const SELF_REFRESH_S = 40;
 
-/** An own build (`x1`) does not: the store does not know it, so nothing refreshes it by itself. */
-export function comesFromStore({ facts }: ReachedView): boolean {
+/**
+ * Returns false for a locally installed snap (a revision such as `x1`), which the snap store does not know and never
+ * refreshes automatically.
+ */
+export function isFromSnapStore({ facts }: ReachableMember): boolean {
   return facts.snap?.revision.startsWith('x') !== true;
 }
 
-/** Each once: the members' own text, one line. */
-export function channelsOf(views: readonly ReachedView[]): readonly string[] {
-  return [...new Set(views.flatMap((view) => view.facts.snap?.tracking ?? []))].map(oneLine);
+/**
+ * Returns the distinct channels that the members track, each on a single line. The values are untrusted member output.
+ */
+export function listTrackedChannels(nodes: readonly ReachableMember[]): readonly string[] {
+  return [...new Set(nodes.flatMap((node) => node.facts.snap?.tracking ?? []))].map(toSingleLine);
 }
 
 /**
- * The track of the LXD that serves, or that the database was written by: where channels differ, it is the right one, however many members
- * follow another. Null when that can't be told.
+ * Returns the cluster's track: that of the online members, or else that of the binaries that match the database schema.
+ * If channels differ, this track is the correct one even if most members follow another. Null if it cannot be
+ * determined.
  */
-function homeTrack(situation: Situation): string | null {
-  const serving = known(situation).filter(isServing);
-  const schema = situation.rows?.databaseSchema ?? null;
-  const home = serving.length > 0 ? serving : known(situation).filter(({ installed }) => installed.schema === schema);
+function findClusterTrack(context: DiagnosisContext): string | null {
+  const online = listMeasuredMembers(context).filter(isMemberOnline);
+  const schema = context.rows?.databaseSchema ?? null;
+  const reference =
+    online.length > 0 ? online : listMeasuredMembers(context).filter(({ installed }) => installed.schema === schema);
   const series = new Set(
-    home.map(({ version }) => (version === null ? null : (trackOf(situation.releases, version)?.series ?? null))),
+    reference.map(({ version }) => (version === null ? null : (findTrack(context.releases, version)?.series ?? null))),
   );
   return series.size === 1 ? ([...series][0] ?? null) : null;
 }
 
-/** Another track than the cluster's: the next refresh, by snapd or by LXD itself, leads away from the others for good. */
-function channelsDiffer(situation: Situation): readonly Finding[] {
-  const tracked = situation.reached.flatMap((view) => {
-    const channel = view.facts.snap?.tracking ?? null;
+/**
+ * Reports members that follow a different track than the cluster. Their next refresh, by snapd or by LXD itself, would
+ * irreversibly move them away from the other members.
+ */
+function checkChannelsDiffer(context: DiagnosisContext): readonly Finding[] {
+  const tracked = context.reached.flatMap((node) => {
+    const channel = node.facts.snap?.tracking ?? null;
     return channel === null || (channel.endsWith('…') && !channel.includes('/'))
       ? []
-      : [{ ...view, channel, track: channel.split('/')[0] ?? '' }];
+      : [{ ...node, channel, track: channel.split('/')[0] ?? '' }];
   });
   const tracks = [...new Set(tracked.map(({ track }) => track))].map((track) =>
-    tracked.filter((view) => view.track === track),
+    tracked.filter((node) => node.track === track),
   );
-  const [most, second] = tracks.toSorted((a, b) => b.length - a.length);
-  if (most === undefined || second === undefined) return [];
-  const home = homeTrack(situation);
-  const main = tracks.find(([one]) => one?.track === home) ?? (most.length === second.length ? undefined : most);
+  const [largest, secondLargest] = tracks.toSorted((a, b) => b.length - a.length);
+  if (largest === undefined || secondLargest === undefined) return [];
+  const reference = findClusterTrack(context);
+  const main =
+    tracks.find(([one]) => one?.track === reference) ?? (largest.length === secondLargest.length ? undefined : largest);
   if (main === undefined) return [];
-  const named = tracked.filter((view) => !main.includes(view));
-  const says = { channel: oneLine(named[0]?.channel ?? ''), home: oneLine(main[0]?.channel ?? '') };
+  const affected = tracked.filter((node) => !main.includes(node));
+  const params = { channel: toSingleLine(affected[0]?.channel ?? ''), home: toSingleLine(main[0]?.channel ?? '') };
   return [
-    findingOf(
-      { kind: 'channel-differs', members: namesOf(named), says },
+    createFinding(
+      { kind: 'channel-differs', members: memberNames(affected), says: params },
       {
         severity: 'warning',
-        evidence: tracked.map((view) =>
-          snapEvidence(view, { shows: 'tracking', channel: view.channel, held: view.facts.snap?.held === true }),
+        evidence: tracked.map((node) =>
+          snapEvidence(node, { shows: 'tracking', channel: node.channel, held: node.facts.snap?.held === true }),
         ),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** All members serve an LXD of another track than the one that they follow: snapd's next refresh replaces it. */
-function channelMismatch(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const [channel, release] = [view.facts.snap?.tracking ?? null, releaseOf(view.version ?? '')];
-    if (channel === null || release === null || !comesFromStore(view) || fitsChannel(release, channel)) return [];
-    const track = snapTrackOf(situation.releases, release);
-    return track === null ? [] : [{ ...view, says: { channel: oneLine(channel), release, track } }];
+/**
+ * Reports members whose installed LXD is not from the track that they follow, so that snapd's next refresh would
+ * replace it. Applies only while all members are online.
+ */
+function checkChannelMismatch(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const [channel, release] = [node.facts.snap?.tracking ?? null, parseReleaseVersion(node.version ?? '')];
+    if (channel === null || release === null || !isFromSnapStore(node) || matchesChannel(release, channel)) return [];
+    const track = findSnapTrack(context.releases, release);
+    return track === null ? [] : [{ ...node, says: { channel: toSingleLine(channel), release, track } }];
   });
-  const [first] = named;
-  if (first === undefined || !situation.members.every(isServing)) return [];
+  const [first] = affected;
+  if (first === undefined || !context.members.every(isMemberOnline)) return [];
   return [
-    findingOf(
-      { kind: 'channel-mismatch', members: namesOf(named), says: first.says },
+    createFinding(
+      { kind: 'channel-mismatch', members: memberNames(affected), says: first.says },
       {
         severity: 'warning',
-        evidence: named.map((view) =>
-          snapEvidence(view, { shows: 'tracking', channel: view.says.channel, held: view.facts.snap?.held === true }),
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'tracking', channel: node.says.channel, held: node.facts.snap?.held === true }),
         ),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];
 }
 
-/** The timer's service retries for a while if snapd is busy, in ms. */
-const OVERDUE_MS = 5 * 60_000;
+/**
+ * Grace period before unblocking snap store access counts as overdue. The timer's service retries for a while if snapd
+ * is busy.
+ */
+const UNBLOCK_GRACE_MS = 5 * 60_000;
 
-function storeClosed(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    if (view.facts.storeClosed === undefined) return [];
-    const { opensAt } = view.facts.storeClosed;
-    return [{ ...view, opensAt, isOverdue: opensAt !== null && memberNow(view.observation) > opensAt + OVERDUE_MS }];
+function checkSnapStoreBlocked(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    if (node.facts.storeClosed === undefined) return [];
+    const { opensAt } = node.facts.storeClosed;
+    return [
+      { ...node, opensAt, isOverdue: opensAt !== null && getMemberTime(node.observation) > opensAt + UNBLOCK_GRACE_MS },
+    ];
   });
-  return groupBy(named, ({ opensAt, isOverdue }) => `${opensAt === null} ${isOverdue}`).map((group) => {
+  return groupBy(affected, ({ opensAt, isOverdue }) => `${opensAt === null} ${isOverdue}`).map((group) => {
     const deadlines = group.flatMap(({ opensAt }) => opensAt ?? []);
-    const isOverdue = group.some((view) => view.isOverdue);
-    const says = { opensAt: deadlines.length === 0 ? null : Math.min(...deadlines), isOverdue };
-    return findingOf(
-      { kind: 'store-closed', members: namesOf(group), says },
+    const isOverdue = group.some((node) => node.isOverdue);
+    const params = { opensAt: deadlines.length === 0 ? null : Math.min(...deadlines), isOverdue };
+    return createFinding(
+      { kind: 'store-closed', members: memberNames(group), says: params },
       {
         severity: isOverdue ? 'warning' : 'info',
-        evidence: group.map((view) => snapEvidence(view, { shows: 'store-closed', access: 'offline' })),
-        command: commandTo('status', situation.cluster),
+        evidence: group.map((node) => snapEvidence(node, { shows: 'store-closed', access: 'offline' })),
+        command: buildNextCommand('status', context.cluster),
       },
     );
   });
 }
 
-function notHeld(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter((view) => view.facts.snap?.held === false);
-  if (named.length === 0) return [];
+function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.snap?.held === false);
+  if (affected.length === 0) return [];
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'auto-refresh-not-held',
-        members: namesOf(named),
-        says: { of: 'free', allServe: situation.members.every(isServing) },
+        members: memberNames(affected),
+        says: { of: 'free', allServe: context.members.every(isMemberOnline) },
       },
       {
         severity: 'info',
-        evidence: named.map((view) =>
-          snapEvidence(view, { shows: 'not-held', channel: view.facts.snap?.tracking ?? null }),
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'not-held', channel: node.facts.snap?.tracking ?? null }),
         ),
-        command: askCommand(situation),
+        command: suggestCheckCommand(context),
       },
     ),
   ];
 }
 
-/** A hold that ends within this time is no plan for the next days, in ms. */
-const SOON_MS = 48 * 3_600_000;
+/** A refresh hold that expires within this time is reported, because it does not protect the coming days. */
+const HOLD_EXPIRY_WARNING_MS = 48 * 3_600_000;
 
-function heldForNow(situation: Situation): readonly Finding[] {
-  const named = situation.reached.flatMap((view) => {
-    const until = view.facts.snap?.held === true ? (view.facts.snap.heldUntil ?? null) : null;
-    return until === null || until - memberNow(view.observation) > SOON_MS ? [] : [{ ...view, until }];
+function checkHoldExpiring(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const until = node.facts.snap?.held === true ? (node.facts.snap.heldUntil ?? null) : null;
+    return until === null || until - getMemberTime(node.observation) > HOLD_EXPIRY_WARNING_MS
+      ? []
+      : [{ ...node, until }];
   });
-  if (named.length === 0) return [];
-  const until = Math.min(...named.map((view) => view.until));
+  if (affected.length === 0) return [];
+  const until = Math.min(...affected.map((node) => node.until));
   return [
-    findingOf(
-      { kind: 'auto-refresh-not-held', members: namesOf(named), says: { of: 'for-now', until } },
+    createFinding(
+      { kind: 'auto-refresh-not-held', members: memberNames(affected), says: { of: 'for-now', until } },
       {
         severity: 'info',
-        evidence: named.map((view) => snapEvidence(view, { shows: 'held-until', until: view.until })),
-        command: askCommand(situation),
+        evidence: affected.map((node) => snapEvidence(node, { shows: 'held-until', until: node.until })),
+        command: suggestCheckCommand(context),
       },
     ),
   ];
 }
 
-/** snapd can't read the installed revision, mostly since its file is not mounted. */
-function broken(situation: Situation): readonly Finding[] {
-  const named = situation.reached.filter(({ facts }) => facts.snap?.broken === true);
-  if (named.length === 0) return [];
-  const revision = named[0]?.facts.snap?.revision ?? '';
+/** Reports members on which snapd cannot read the installed revision, usually because the snap file is not mounted. */
+function checkBrokenSnap(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => facts.snap?.broken === true);
+  if (affected.length === 0) return [];
+  const revision = affected[0]?.facts.snap?.revision ?? '';
   return [
-    findingOf(
-      { kind: 'unit-failed-or-disabled', members: namesOf(named), says: { of: 'broken', revision } },
+    createFinding(
+      { kind: 'unit-failed-or-disabled', members: memberNames(affected), says: { of: 'broken', revision } },
       {
-        severity: named.every(isServing) ? 'warning' : 'critical',
-        evidence: named.map((view) =>
-          snapEvidence(view, { shows: 'broken', text: view.facts.snap?.brokenWhy ?? null }),
+        severity: affected.every(isMemberOnline) ? 'warning' : 'critical',
+        evidence: affected.map((node) =>
+          snapEvidence(node, { shows: 'broken', text: node.facts.snap?.brokenWhy ?? null }),
         ),
-        command: commandTo('status', situation.cluster),
+        command: buildNextCommand('status', context.cluster),
       },
     ),
   ];

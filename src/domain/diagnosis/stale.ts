@@ -1,191 +1,208 @@
 /**
- * The database holds counts that no binary has any more: after a downgrade of every member (`stale-counter`), the same with somebody
- * serving (`stale-counter-while-serving`), and the releases that get out of it by themselves (`self-healing-version`).
- * Claims that every binary agrees need every binary: one member that did not answer is enough for none of them.
+ * Rules for a cluster database that records higher API extension counts than any installed binary has: after a
+ * downgrade of all members (`stale-counter`), the same while a member is online (`stale-counter-while-serving`), and on
+ * releases that recover by themselves (`self-healing-version`). Concluding that all binaries agree requires facts from
+ * every member, so one unreachable member rules it out.
  */
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
-import type { Build } from '../message-params/versions.ts';
-import { missingNames } from './extensions.ts';
-import { isWrapper } from './log.ts';
-import { currentFatal, type Situation } from './situation.ts';
+import type { InstalledBuild } from '../message-params/versions.ts';
+import { listMissingExtensions } from './extensions.ts';
+import { isWrapperError } from './log.ts';
+import { findCurrentFatal, type DiagnosisContext } from './situation.ts';
 import {
-  allKnown,
-  anyServes,
-  clusterWorks,
-  type Common,
-  commonCount,
-  comparedRows,
-  effectiveCount,
-  isDown,
-  isServing,
-  known,
-  type KnownView,
-  rowsAbove,
-  schemaAbove,
+  areAllMeasured,
+  isAnyMemberOnline,
+  isClusterOperational,
+  type CommonCount,
+  findCommonCount,
+  listComparedRows,
+  getEffectiveCount,
+  isMemberDown,
+  isMemberOnline,
+  listMeasuredMembers,
+  type MeasuredMember,
+  listRowsAbove,
+  hasNewerSchema,
 } from './skew.ts';
-import { binaryEvidence, buildOf, logEvidence, namesOf, releaseWord, rowEvidence } from './text.ts';
+import {
+  binaryEvidence,
+  getInstalledBuild,
+  logEvidence,
+  memberNames,
+  getInstalledRelease,
+  rowEvidence,
+} from './text.ts';
 
-/** Why the rows are wrong for every binary; null when they are not, or when that can't be said. */
+/** The members, their common API extension count, and the rows that record a higher count. */
 interface StaleRows {
-  readonly views: readonly KnownView[];
-  readonly common: Common;
+  readonly nodes: readonly MeasuredMember[];
+  readonly common: CommonCount;
   readonly above: readonly NodeRow[];
 }
 
-function staleRows(situation: Situation): StaleRows | null {
-  if (!allKnown(situation) || situation.rows === null) return null;
-  const views = known(situation);
-  const common = commonCount(views);
-  if (common === null || schemaAbove(situation, common.schema)) return null;
-  const own = new Set<string>(situation.members.map((one) => one.member));
-  const above = rowsAbove(situation, common).filter((row) => own.has(row.name));
-  const blocks = above.some((row) => comparedRows(situation).includes(row));
-  return blocks ? { views, common, above } : null;
+function findStaleRows(context: DiagnosisContext): StaleRows | null {
+  if (!areAllMeasured(context) || context.rows === null) return null;
+  const nodes = listMeasuredMembers(context);
+  const common = findCommonCount(nodes);
+  if (common === null || hasNewerSchema(context, common.schema)) return null;
+  const configured = new Set<string>(context.members.map((one) => one.member));
+  const above = listRowsAbove(context, common).filter((row) => configured.has(row.name));
+  const blocksStartup = above.some((row) => listComparedRows(context).includes(row));
+  return blocksStartup ? { nodes, common, above } : null;
 }
 
-export function staleRules(situation: Situation): readonly Finding[] {
-  const stale = staleRows(situation);
-  if (stale === null) return selfHealingOfMixed(situation);
-  if (stale.views.every((view) => view.hasFix === true)) {
-    return anyServes(situation) ? [] : [selfHealing(situation, stale)];
+export function staleCountRules(context: DiagnosisContext): readonly Finding[] {
+  const stale = findStaleRows(context);
+  if (stale === null) return checkSelfHealingWhenMixed(context);
+  if (stale.nodes.every((node) => node.hasFix === true)) {
+    return isAnyMemberOnline(context) ? [] : [reportSelfHealing(context, stale)];
   }
-  if (anyServes(situation)) return whileServing(situation, stale);
-  if (!stale.views.some(isDown)) return [];
-  return [staleCounter(situation, stale, failsOtherwise(stale))];
+  if (isAnyMemberOnline(context)) return checkStaleCountWhileOnline(context, stale);
+  if (!stale.nodes.some(isMemberDown)) return [];
+  return [reportStaleCount(context, stale, failsForOtherReason(stale))];
 }
 
-/** The newest failed start of somebody names another cause: the rows are wrong, and not why LXD is down. */
-function failsOtherwise({ views }: StaleRows): boolean {
-  return views.some((view) => {
-    const line = view.phase === 'crash-looping' ? currentFatal(view) : null;
-    return line !== null && !isWrapper(line) && line.pattern !== 'behind_fatal';
+/**
+ * Returns whether a member's newest failed start has a different cause, in which case the rows are stale but are not
+ * why LXD is down.
+ */
+function failsForOtherReason({ nodes }: StaleRows): boolean {
+  return nodes.some((node) => {
+    const line = node.phase === 'crash-looping' ? findCurrentFatal(node) : null;
+    return line !== null && !isWrapperError(line) && line.pattern !== 'behind_fatal';
   });
 }
 
-/** `isBesides`: the log names another cause for the failure of now. */
-function staleCounter(situation: Situation, stale: StaleRows, isBesides: boolean): Finding {
-  const { views, above, common } = stale;
-  const { cluster } = situation;
-  return findingOf(
+/** `isSecondary` means that the log shows a different cause for the current failure. */
+function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSecondary: boolean): Finding {
+  const { nodes, above, common } = stale;
+  const { cluster } = context;
+  return createFinding(
     {
       kind: 'stale-counter',
-      members: namesOf(views),
+      members: memberNames(nodes),
       says: {
-        runs: runsOf(stale),
+        runs: getCommonBuild(stale),
         extensions: common.extensions,
-        recorded: countsOf(above),
+        recorded: listRecordedCounts(above),
         rows: above.length,
-        isBesides,
+        isBesides: isSecondary,
       },
     },
     {
-      severity: isBesides ? 'warning' : 'critical',
-      evidence: isBesides ? [...rowEvidence(situation), ...views.map(binaryEvidence)] : evidenceOf(situation, stale),
-      extensionsMissing: missingOf(situation, stale),
-      command: { name: isBesides ? 'status' : 'recover', cluster, options: {} },
+      severity: isSecondary ? 'warning' : 'critical',
+      evidence: isSecondary ? [...rowEvidence(context), ...nodes.map(binaryEvidence)] : collectEvidence(context, stale),
+      extensionsMissing: listLostExtensions(context, stale),
+      command: { name: isSecondary ? 'status' : 'recover', cluster, options: {} },
     },
   );
 }
 
-/** Somebody serves on the count that all share: members whose start meets a row above it can't come up. */
-function whileServing(situation: Situation, stale: StaleRows): readonly Finding[] {
-  if (!clusterWorks(situation)) return [];
-  const { views, common, above } = stale;
-  const serving = views.filter(isServing);
-  // A daemon that still runs the higher binary keeps its row right: that is another story (running-differs-from-installed).
-  if (serving.some((view) => effectiveCount(view) !== common.extensions)) return [];
-  const blocked = views.filter(isDown);
-  const owners = views.filter((view) => !isServing(view) && above.some((row) => row.name === view.member));
+/**
+ * Reports stale rows while some members are online. Other members cannot start, because their version check finds a row
+ * with a higher count.
+ */
+function checkStaleCountWhileOnline(context: DiagnosisContext, stale: StaleRows): readonly Finding[] {
+  if (!isClusterOperational(context)) return [];
+  const { nodes, common, above } = stale;
+  const online = nodes.filter(isMemberOnline);
+  // The row of a daemon that still runs the newer binary is correct. `running-differs-from-installed` covers that case.
+  if (online.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
+  const blocked = nodes.filter(isMemberDown);
+  const owners = nodes.filter((node) => !isMemberOnline(node) && above.some((row) => row.name === node.member));
   if (blocked.length === 0 && owners.length === 0) return [];
-  const named = views.filter((view) => blocked.includes(view) || owners.includes(view));
+  const affected = nodes.filter((node) => blocked.includes(node) || owners.includes(node));
   return [
-    findingOf(
+    createFinding(
       {
         kind: 'stale-counter-while-serving',
-        members: namesOf(named),
+        members: memberNames(affected),
         says: {
-          serving: namesOf(serving),
+          serving: memberNames(online),
           extensions: common.extensions,
-          recorded: countsOf(above),
+          recorded: listRecordedCounts(above),
           rows: above.length,
         },
       },
       {
         severity: 'critical',
-        evidence: evidenceOf(situation, stale),
-        extensionsMissing: missingOf(situation, stale),
-        command: { name: 'recover', cluster: situation.cluster, options: {} },
+        evidence: collectEvidence(context, stale),
+        extensionsMissing: listLostExtensions(context, stale),
+        command: { name: 'recover', cluster: context.cluster, options: {} },
       },
     ),
   ];
 }
 
-function selfHealing(situation: Situation, stale: StaleRows): Finding {
-  const { views } = stale;
-  const stopped = views.filter(({ phase }) => phase === 'stopped');
-  return findingOf(
+function reportSelfHealing(context: DiagnosisContext, stale: StaleRows): Finding {
+  const { nodes } = stale;
+  const stopped = nodes.filter(({ phase }) => phase === 'stopped');
+  return createFinding(
     {
       kind: 'self-healing-version',
-      members: namesOf(views),
+      members: memberNames(nodes),
       says: {
         of: 'all',
-        runs: runsOf(stale),
-        recorded: countsOf(stale.above),
-        stopped: namesOf(stopped),
+        runs: getCommonBuild(stale),
+        recorded: listRecordedCounts(stale.above),
+        stopped: memberNames(stopped),
         isReset: stopped.some(({ facts }) => facts.unit?.activeState === 'failed'),
       },
     },
     {
       severity: 'warning',
-      evidence: evidenceOf(situation, stale),
+      evidence: collectEvidence(context, stale),
       extensionsMissing: [],
-      command: { name: 'status', cluster: situation.cluster, options: {} },
+      command: { name: 'status', cluster: context.cluster, options: {} },
     },
   );
 }
 
-/** Binaries differ, and those that are not serving wait instead of failing. */
-function selfHealingOfMixed(situation: Situation): readonly Finding[] {
-  const views = known(situation);
-  if (views.length < 2 || commonCount(views) !== null) return [];
-  const waiting = views.filter((view) => view.phase === 'waiting' && view.hasFix === true);
+/**
+ * Reports waiting members that have the downgrade fix when the installed binaries differ. These members wait instead of
+ * failing.
+ */
+function checkSelfHealingWhenMixed(context: DiagnosisContext): readonly Finding[] {
+  const nodes = listMeasuredMembers(context);
+  if (nodes.length < 2 || findCommonCount(nodes) !== null) return [];
+  const waiting = nodes.filter((node) => node.phase === 'waiting' && node.hasFix === true);
   if (waiting.length === 0) return [];
   return [
-    findingOf(
-      { kind: 'self-healing-version', members: namesOf(waiting), says: { of: 'some' } },
+    createFinding(
+      { kind: 'self-healing-version', members: memberNames(waiting), says: { of: 'some' } },
       {
         severity: 'info',
         evidence: waiting.map(binaryEvidence),
         extensionsMissing: [],
-        command: { name: 'recover', cluster: situation.cluster, options: {} },
+        command: { name: 'recover', cluster: context.cluster, options: {} },
       },
     ),
   ];
 }
 
-function evidenceOf(situation: Situation, stale: StaleRows): readonly Evidence[] {
-  const fatal = stale.views.filter(isDown).flatMap((view) => {
-    const line = currentFatal(view);
-    return line === null ? [] : [logEvidence(view.member, line)];
+function collectEvidence(context: DiagnosisContext, stale: StaleRows): readonly Evidence[] {
+  const fatal = stale.nodes.filter(isMemberDown).flatMap((node) => {
+    const line = findCurrentFatal(node);
+    return line === null ? [] : [logEvidence(node.member, line)];
   });
-  // One line of the failure first: cards show only the beginning.
-  return [...fatal.slice(0, 1), ...rowEvidence(situation), ...stale.views.map(binaryEvidence), ...fatal.slice(1)];
+  // Put one failure line first, because cards show only the start of the evidence.
+  return [...fatal.slice(0, 1), ...rowEvidence(context), ...stale.nodes.map(binaryEvidence), ...fatal.slice(1)];
 }
 
-function runsOf(stale: StaleRows): Build {
-  const [first] = stale.views;
-  const releases = new Set(stale.views.map(releaseWord));
-  return releases.size === 1 ? buildOf(first) : { release: null, extensions: stale.common.extensions };
+function getCommonBuild(stale: StaleRows): InstalledBuild {
+  const [first] = stale.nodes;
+  const releases = new Set(stale.nodes.map(getInstalledRelease));
+  return releases.size === 1 ? getInstalledBuild(first) : { release: null, extensions: stale.common.extensions };
 }
 
-/** Each once, in order. */
-function countsOf(rows: readonly NodeRow[]): readonly number[] {
+/** Returns the distinct recorded API extension counts in ascending order. */
+function listRecordedCounts(rows: readonly NodeRow[]): readonly number[] {
   return [...new Set(rows.map((row) => row.apiExtensions))].toSorted((a, b) => a - b);
 }
 
-function missingOf(situation: Situation, stale: StaleRows): readonly string[] {
-  const view = stale.views[0];
+function listLostExtensions(context: DiagnosisContext, stale: StaleRows): readonly string[] {
+  const node = stale.nodes[0];
   const highest = Math.max(...stale.above.map((row) => row.apiExtensions));
-  return view === undefined ? [] : missingNames(situation, view, highest);
+  return node === undefined ? [] : listMissingExtensions(context, node, highest);
 }

@@ -1,92 +1,102 @@
 /**
- * The version or revision that somebody wants to move to, as numbers. A revision is known only where a member keeps its binary; a
- * version is looked up, but a member's measured binary of that version is believed before the table.
+ * Resolves the target of a version change to its API extension count and schema versions. A revision can be resolved
+ * only if a member still has its binary. A version is looked up in the release table, but a binary measured on a member
+ * takes precedence.
  */
 import type { BinaryFacts } from '../observation/observation.ts';
 import {
   findRelease,
-  presentSeries,
+  listInstalledSeries,
   type Release,
   type ReleaseTable,
-  releaseOf,
-  trackOf,
+  parseReleaseVersion,
+  findTrack,
 } from '../observation/release.ts';
-import type { CheckReason } from '../message-params/move-verdict.ts';
-import type { WayCommand } from '../finding/remediation.ts';
-import { agreedFix } from './fix.ts';
-import type { ReachedView, Situation } from './situation.ts';
+import type { VersionCheckReason } from '../message-params/move-verdict.ts';
+import type { NextCommand } from '../finding/remediation.ts';
+import { getCommonFixStatus } from './fix.ts';
+import type { ReachableMember, DiagnosisContext } from './situation.ts';
 
-export interface MoveTarget {
+export interface VersionTarget {
   readonly extensions: number;
   readonly schema: number | null;
   readonly localSchema: number | null;
   readonly hasFix: boolean | null;
-  /** Null when a revision fits no release of the present series. */
+  /** Null if a revision matches no release of the cluster's current series. */
   readonly series: string | null;
   readonly lts: boolean;
-  /** Extension names; empty when unknown. */
+  /** API extension names. Empty if unknown. */
   readonly names: readonly string[];
-  /** What the reader should know of where the numbers come from. */
-  readonly notes: readonly CheckReason[];
+  /** Notes for the user about the source of these values. */
+  readonly notes: readonly VersionCheckReason[];
 }
 
-export type TargetAnswer =
-  | { readonly kind: 'known'; readonly target: MoveTarget }
-  | { readonly kind: 'unknown'; readonly reason: CheckReason };
+export type VersionTargetResult =
+  | { readonly kind: 'known'; readonly target: VersionTarget }
+  | { readonly kind: 'unknown'; readonly reason: VersionCheckReason };
 
 const REVISION = /^x?\d+$/;
 
-export function targetOf(situation: Situation, to: string): TargetAnswer {
+export function resolveVersionTarget(context: DiagnosisContext, to: string): VersionTargetResult {
   const text = to.trim();
-  return REVISION.test(text) ? targetOfRevision(situation, text) : targetOfVersion(situation, text);
+  return REVISION.test(text) ? resolveRevision(context, text) : resolveVersion(context, text);
 }
 
 /**
- * A command to ask about a move: to the newest release of the members' own series that knows `schema`, else to the first release
- * that does. Without one there is nothing to name, and the long answer is offered.
+ * Suggests a `check` command for the newest release in the members' series that supports `schema`, or else for the
+ * first release that supports it. Falls back to `explain` if there is no such release.
  */
-export function askCommand(situation: Situation, schema = 0): WayCommand {
-  const present = presentSeries(situation.releases, situation.reached);
-  const fit = situation.releases.releases.filter(
-    (one) => one.schema >= schema && releaseOf(one.version) === one.version,
+export function suggestCheckCommand(context: DiagnosisContext, schema = 0): NextCommand {
+  const currentSeries = listInstalledSeries(context.releases, context.reached);
+  const compatible = context.releases.releases.filter(
+    (one) => one.schema >= schema && parseReleaseVersion(one.version) === one.version,
   );
   const version =
-    fit.findLast((one) => present.includes(one.series))?.version ?? (schema > 0 ? fit[0]?.version : undefined);
-  const { cluster } = situation;
+    compatible.findLast((one) => currentSeries.includes(one.series))?.version ??
+    (schema > 0 ? compatible[0]?.version : undefined);
+  const { cluster } = context;
   return version === undefined
     ? { name: 'explain', cluster, options: {} }
     : { name: 'check', cluster, options: { to: version } };
 }
 
-/** The first release of a series that waits instead of failing; null when the series has none. */
-export function fixedIn(releases: ReleaseTable, series: string | null): string | null {
+/** Returns the first release of a series that has the downgrade fix, or null if the series has none. */
+export function findFirstFixedRelease(releases: ReleaseTable, series: string | null): string | null {
   return releases.releases.find((one) => one.series === series && one.hasFix)?.version ?? null;
 }
 
-function targetOfVersion(situation: Situation, text: string): TargetAnswer {
-  const release = findRelease(situation.releases, text);
-  if (release === null) return targetOfUnlisted(situation, releaseOf(text));
-  const measured = situation.reached.find(
-    (view) =>
-      view.installed?.source === 'binary' && view.version !== null && releaseOf(view.version) === release.version,
+function resolveVersion(context: DiagnosisContext, text: string): VersionTargetResult {
+  const release = findRelease(context.releases, text);
+  if (release === null) return resolveUnlistedVersion(context, parseReleaseVersion(text));
+  const measured = context.reached.find(
+    (node) =>
+      node.installed?.source === 'binary' &&
+      node.version !== null &&
+      parseReleaseVersion(node.version) === release.version,
   )?.installed;
   const extensions = measured?.extensions ?? release.extensions;
-  const names = measured?.names ?? situation.releases.extensionNames(release.version);
+  const names = measured?.names ?? context.releases.extensionNames(release.version);
   const { version, extensions: usual } = release;
-  const notes: readonly CheckReason[] = extensions === usual ? [] : [{ of: 'other-count', version, extensions, usual }];
+  const notes: readonly VersionCheckReason[] =
+    extensions === usual ? [] : [{ of: 'other-count', version, extensions, usual }];
   return {
     kind: 'known',
     target: { ...release, extensions, schema: measured?.schema ?? release.schema, names, notes },
   };
 }
 
-/** A release that is newer than the table is measured on a member that has it installed or keeps it. */
-function targetOfUnlisted(situation: Situation, version: string | null): TargetAnswer {
+/**
+ * Resolves a release that is missing from the release table, using the binary on a member that has it installed or
+ * retained.
+ */
+function resolveUnlistedVersion(context: DiagnosisContext, version: string | null): VersionTargetResult {
   if (version === null) return { kind: 'unknown', reason: { of: 'no-version' } };
-  const track = trackOf(situation.releases, version);
-  const [binary] = situation.reached.flatMap((view) =>
-    view.facts.binaries.flatMap(({ revision }) =>
-      revision !== null && releaseOf(versionOf(view, revision) ?? '') === version ? keptBinary(view, revision) : [],
+  const track = findTrack(context.releases, version);
+  const [binary] = context.reached.flatMap((node) =>
+    node.facts.binaries.flatMap(({ revision }) =>
+      revision !== null && parseReleaseVersion(findRevisionVersion(node, revision) ?? '') === version
+        ? findRetainedBinary(node, revision)
+        : [],
     ),
   );
   if (track === null || binary === undefined) return { kind: 'unknown', reason: { of: 'unlisted' } };
@@ -94,41 +104,43 @@ function targetOfUnlisted(situation: Situation, version: string | null): TargetA
   return { kind: 'known', target: { ...track, extensions, schema, localSchema, names: names ?? [], notes: [] } };
 }
 
-function versionOf(view: ReachedView, revision: string): string | null {
-  return view.revision === revision ? view.version : (view.facts.keptVersions?.[revision] ?? null);
+function findRevisionVersion(node: ReachableMember, revision: string): string | null {
+  return node.revision === revision ? node.version : (node.facts.keptVersions?.[revision] ?? null);
 }
 
-function targetOfRevision(situation: Situation, revision: string): TargetAnswer {
-  const holders = situation.reached.flatMap((view) => keptBinary(view, revision).map((binary) => ({ view, binary })));
+function resolveRevision(context: DiagnosisContext, revision: string): VersionTargetResult {
+  const holders = context.reached.flatMap((node) =>
+    findRetainedBinary(node, revision).map((binary) => ({ view: node, binary })),
+  );
   const first = holders[0];
   if (first === undefined) {
     return { kind: 'unknown', reason: { of: 'no-binary' } };
   }
-  const numbers = new Set(holders.map(({ binary }) => `${binary.extensions}/${binary.schema}`));
-  if (numbers.size > 1) {
+  const distinctBuilds = new Set(holders.map(({ binary }) => `${binary.extensions}/${binary.schema}`));
+  if (distinctBuilds.size > 1) {
     return { kind: 'unknown', reason: { of: 'several-binaries' } };
   }
-  const architectures = new Set(situation.reached.map((view) => view.architecture));
+  const architectures = new Set(context.reached.map((node) => node.architecture));
   if (architectures.size > 1) {
     return { kind: 'unknown', reason: { of: 'several-architectures' } };
   }
   const { extensions, schema, localSchema, names } = first.binary;
-  const [label = ''] = holders.flatMap(({ view }) => versionOf(view, revision) ?? []);
-  const fits = releasesThatFit(situation, extensions, schema, label);
-  const track = fits[0] ?? trackOf(situation.releases, label);
-  const isListed = findRelease(situation.releases, label) !== null;
-  const lacking = situation.members.filter((view) => !holders.some((one) => one.view.member === view.member));
+  const [label = ''] = holders.flatMap(({ view }) => findRevisionVersion(view, revision) ?? []);
+  const matching = listMatchingReleases(context, extensions, schema, label);
+  const track = matching[0] ?? findTrack(context.releases, label);
+  const isListed = findRelease(context.releases, label) !== null;
+  const withoutBinary = context.members.filter((node) => !holders.some((one) => one.view.member === node.member));
   return {
     kind: 'known',
     target: {
       extensions,
       schema,
       localSchema,
-      hasFix: agreedFix(fits) ?? (isListed ? null : (track?.hasFix ?? null)),
+      hasFix: getCommonFixStatus(matching) ?? (isListed ? null : (track?.hasFix ?? null)),
       series: track?.series ?? null,
       lts: track?.lts ?? false,
       names: names ?? [],
-      notes: lacking.length === 0 ? [] : [{ of: 'not-downloaded' }],
+      notes: withoutBinary.length === 0 ? [] : [{ of: 'not-downloaded' }],
     },
   };
 }
@@ -137,25 +149,28 @@ interface CountedBinary extends BinaryFacts {
   readonly extensions: number;
 }
 
-function keptBinary(view: ReachedView, revision: string): readonly CountedBinary[] {
-  return view.facts.binaries.flatMap((binary) =>
+function findRetainedBinary(node: ReachableMember, revision: string): readonly CountedBinary[] {
+  return node.facts.binaries.flatMap((binary) =>
     binary.revision === revision && binary.extensions !== null ? [{ ...binary, extensions: binary.extensions }] : [],
   );
 }
 
-/** Releases with these numbers: in the series of the version `label`, else in the present series. None for an unlisted version. */
-function releasesThatFit(
-  situation: Situation,
+/**
+ * Returns the releases with this API extension count and schema version, within the series of the version `label` or
+ * else within the cluster's current series. Empty if `label` is a release that is missing from the table.
+ */
+function listMatchingReleases(
+  context: DiagnosisContext,
   extensions: number,
   schema: number | null,
   label: string,
 ): readonly Release[] {
-  const same = situation.releases.releases.filter(
+  const same = context.releases.releases.filter(
     (one) => one.extensions === extensions && (schema === null || one.schema === schema),
   );
-  const labelled = findRelease(situation.releases, label);
-  if (labelled === null && trackOf(situation.releases, label) !== null) return [];
-  if (labelled !== null) return same.filter((one) => one.series === labelled.series);
-  const present = presentSeries(situation.releases, situation.reached);
-  return same.filter((one) => present.includes(one.series));
+  const labeled = findRelease(context.releases, label);
+  if (labeled === null && findTrack(context.releases, label) !== null) return [];
+  if (labeled !== null) return same.filter((one) => one.series === labeled.series);
+  const currentSeries = listInstalledSeries(context.releases, context.reached);
+  return same.filter((one) => currentSeries.includes(one.series));
 }

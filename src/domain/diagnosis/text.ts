@@ -1,61 +1,61 @@
 /**
- * Small pieces that the rules share: names, what a member has, and evidence. Of a snap's version only the release number goes into
- * what a finding says: the rest is remote text, which stands on one line and capped.
+ * Helpers that the diagnosis rules share for building message params and evidence. Findings include only the release
+ * number of a snap's version string. Other member output is untrusted, and is flattened to one line and truncated.
  */
 import type { Evidence } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { LogFact, NodeRow } from '../observation/observation.ts';
-import { releaseOf } from '../observation/release.ts';
-import type { Build } from '../message-params/versions.ts';
-import type { EvidenceSays } from '../message-params/evidence.ts';
-import type { MemberView, ReachedView, Situation } from './situation.ts';
+import { parseReleaseVersion } from '../observation/release.ts';
+import type { InstalledBuild } from '../message-params/versions.ts';
+import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { MemberContext, ReachableMember, DiagnosisContext } from './situation.ts';
 import type { MemberAssessment } from './types.ts';
 
-/** Evidence texts are cut here, in characters. */
-const TEXT_LIMIT = 500;
-export function namesOf(members: readonly { readonly member: MemberName }[]): readonly MemberName[] {
+/** Maximum length of an evidence text, in characters. */
+const MAX_TEXT_LENGTH = 500;
+export function memberNames(members: readonly { readonly member: MemberName }[]): readonly MemberName[] {
   return members.map((one) => one.member);
 }
 
-/** Of nobody nothing is known. */
-export function buildOf(assessment: MemberAssessment | undefined): Build {
+/** Returns a member's installed release and API extension count. Both are null if no member is given. */
+export function getInstalledBuild(assessment: MemberAssessment | undefined): InstalledBuild {
   if (assessment === undefined) return { release: null, extensions: null };
-  return { release: releaseWord(assessment), extensions: assessment.installed?.extensions ?? null };
+  return { release: getInstalledRelease(assessment), extensions: assessment.installed?.extensions ?? null };
 }
 
-/** `5.0.1`, or null when the snap's version names no release. */
-export function releaseWord(assessment: MemberAssessment): string | null {
-  return assessment.version === null ? null : releaseOf(assessment.version);
+/** Returns the member's release, such as `5.0.1`, or null if the snap's version string contains none. */
+export function getInstalledRelease(assessment: MemberAssessment): string | null {
+  return assessment.version === null ? null : parseReleaseVersion(assessment.version);
 }
 
-export function oneLine(text: string): string {
-  // Control characters end a line, colour a terminal, or hide text: none of them is evidence.
+export function toSingleLine(text: string): string {
+  // Remove control characters, which could break the line, color a terminal or hide text.
   const flat = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').trim();
-  return flat.length > TEXT_LIMIT ? `${flat.slice(0, TEXT_LIMIT - 1)}…` : flat;
+  return flat.length > MAX_TEXT_LENGTH ? `${flat.slice(0, MAX_TEXT_LENGTH - 1)}…` : flat;
 }
 
 export function logEvidence(member: MemberName, line: LogFact): Evidence {
   return { member, source: 'log', at: line.at, says: { shows: 'quote', text: line.text } };
 }
 
-export function sshEvidence(view: MemberView): Evidence {
-  const { reach, at } = view.observation;
-  const says: EvidenceSays =
+export function sshEvidence(node: MemberContext): Evidence {
+  const { reach, at } = node.observation;
+  const params: EvidenceParams =
     reach.kind === 'answered' ? { shows: 'answered' } : { shows: 'refused', kind: reach.kind, text: reach.text };
-  return { member: view.member, source: 'ssh', at, says };
+  return { member: node.member, source: 'ssh', at, says: params };
 }
 
-export function snapEvidence(view: MemberView, says: EvidenceSays): Evidence {
-  return { member: view.member, source: 'snap', at: view.observation.at, says };
+export function snapEvidence(node: MemberContext, params: EvidenceParams): Evidence {
+  return { member: node.member, source: 'snap', at: node.observation.at, says: params };
 }
 
-export function apiEvidence(view: MemberView, says: EvidenceSays): Evidence {
-  return { member: view.member, source: 'api', at: view.observation.at, says };
+export function apiEvidence(node: MemberContext, params: EvidenceParams): Evidence {
+  return { member: node.member, source: 'api', at: node.observation.at, says: params };
 }
 
-/** The installed build, with where its number comes from. */
-export function binaryEvidence(view: MemberView): Evidence {
-  const { installed, version, revision, observation } = view;
+/** Builds evidence for the installed binary, including the source of its API extension count. */
+export function binaryEvidence(node: MemberContext): Evidence {
+  const { installed, version, revision, observation } = node;
   const counted =
     installed === null
       ? null
@@ -65,33 +65,41 @@ export function binaryEvidence(view: MemberView): Evidence {
           source: installed.source,
           others: installed.disagreeing,
         };
-  const says = { shows: 'build', version, revision, installed: counted } as const;
-  return { member: view.member, source: 'binary', at: observation.at, says };
+  const params = { shows: 'build', version, revision, installed: counted } as const;
+  return { member: node.member, source: 'binary', at: observation.at, says: params };
 }
 
-/** What the running process counts, when that is known. */
-export function runningEvidence(view: ReachedView): readonly Evidence[] {
-  if (view.running === null) return [];
-  const { extensions } = view.running;
-  const says = { shows: 'running-build', extensions, exe: view.facts.process?.exe ?? null } as const;
-  const source = view.running.source === 'api' ? 'api' : 'binary';
-  return [{ member: view.member, source, at: view.observation.at, says }];
+/** Builds evidence for the running daemon's API extension count, if it is known. */
+export function runningEvidence(node: ReachableMember): readonly Evidence[] {
+  if (node.running === null) return [];
+  const { extensions } = node.running;
+  const params = { shows: 'running-build', extensions, exe: node.facts.process?.exe ?? null } as const;
+  const source = node.running.source === 'api' ? 'api' : 'binary';
+  return [{ member: node.member, source, at: node.observation.at, says: params }];
 }
 
-/** Marked with its source when it was read from a dump; all rows unless said. Nothing without a table. */
-export function rowEvidence(situation: Situation, shown?: readonly NodeRow[]): readonly Evidence[] {
-  const rows = situation.rows;
+/**
+ * Builds evidence for the given rows, or for all rows by default. Rows from a dump name the member that holds the dump.
+ * Empty if there is no nodes table.
+ */
+export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeRow[]): readonly Evidence[] {
+  const rows = context.rows;
   if (rows === null) return [];
-  const dumpOf = rows.source === 'disk' ? rows.member : null;
-  return (shown ?? rows.rows).map((row) => {
+  const dumpMember = rows.source === 'disk' ? rows.member : null;
+  return (selected ?? rows.rows).map((row) => {
     const { name, schema, apiExtensions, state } = row;
-    // The reader vouches for a row whose owner is not configured.
-    const member = situation.members.find((one) => one.member === name)?.member ?? rows.member;
-    return { member, source: 'row', at: rows.at, says: { shows: 'row', name, schema, apiExtensions, state, dumpOf } };
+    // A row of an unconfigured member is attributed to the member that read the table.
+    const member = context.members.find((one) => one.member === name)?.member ?? rows.member;
+    return {
+      member,
+      source: 'row',
+      at: rows.at,
+      says: { shows: 'row', name, schema, apiExtensions, state, dumpOf: dumpMember },
+    };
   });
 }
 
-/** Those with one key together, in the order in which the keys come. */
+/** Groups items by key, in order of first occurrence. */
 export function groupBy<T>(items: readonly T[], key: (item: T) => string): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) groups.set(key(item), [...(groups.get(key(item)) ?? []), item]);

@@ -1,33 +1,39 @@
 /**
- * What the diagnosis hands on: per member what was made of its facts, the table that was believed, and the findings. Types alone;
- * the status card, the planner and the JSON contract read them, so a fact that could not be known is null here, never a default.
+ * The result types of a diagnosis: an assessment of each member, the chosen nodes table and the findings. The status
+ * card, the planner and the JSON output read these types, so an unknown fact is always null, never a default value.
  */
 import type { Finding } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { NodeRow, NodesTable } from '../observation/observation.ts';
 
 /**
- * `serving`: `/internal/ready` says 200. `waiting`: alive, not ready, not restarting (for other members' versions, or for a leader).
- * `crash-looping`: it fails and is started again. `stopped`: nothing runs and nothing will start it. `unknown`: the facts do not tell.
+ * - `serving`: online; `/internal/ready` returns 200.
+ * - `waiting`: running but not ready, waiting for other members' versions or for a leader.
+ * - `crash-looping`: failing and being restarted.
+ * - `stopped`: not running, and no start is scheduled.
+ * - `unknown`: the facts are inconclusive.
  */
 export type DaemonPhase = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
 
-/** Where the count of an installed binary comes from, best first: read out of it, said by it, read on a member with the same one, looked up. */
+/**
+ * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
+ * API, taken from a member with the same binary, or looked up in the release table.
+ */
 export type CountSource = 'binary' | 'api' | 'peer' | 'table';
 
 export interface InstalledCount {
   readonly extensions: number;
-  /** Global database schema; null when only the count could be found. */
+  /** The global database schema version. Null if only the count is known. */
   readonly schema: number | null;
-  /** Extension names in order; null when unknown. */
+  /** API extension names in order. Null if unknown. */
   readonly names: readonly string[] | null;
   readonly source: CountSource;
-  /** Other sources that say another number. The best source is believed all the same. */
+  /** Less reliable sources that report a different count. They do not affect the result. */
   readonly disagreeing: readonly { readonly source: CountSource; readonly extensions: number }[];
 }
 
 export interface RunningCount {
-  /** Without LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, which counts in rows and checks only. */
+  /** Excludes LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, which LXD applies only to rows and version checks. */
   readonly extensions: number;
   readonly schema: number | null;
   readonly source: 'api' | 'process';
@@ -35,30 +41,33 @@ export interface RunningCount {
 
 export interface MemberAssessment {
   readonly member: MemberName;
-  /** It answered with facts. */
+  /** Whether the probe returned facts for this member. */
   readonly reachable: boolean;
   readonly phase: DaemonPhase;
   readonly installed: InstalledCount | null;
   readonly running: RunningCount | null;
-  /** Its row in the chosen table, whoever read that. */
+  /** The member's row in the chosen nodes table, which another member may have supplied. */
   readonly row: NodeRow | null;
-  /** The word that `snap list` prints; remote text. */
+  /** The version string from `snap list`. Untrusted member output. */
   readonly version: string | null;
   readonly revision: string | null;
   readonly architecture: string | null;
-  /** Whether the installed LXD waits and re-aligns by itself (canonical/lxd#15314); null when its release is not known. */
+  /**
+   * Whether the installed LXD has the downgrade fix (canonical/lxd#15314): on version skew it waits and corrects its
+   * row by itself. Null if unknown.
+   */
   readonly hasFix: boolean | null;
   /** Number of running instances. */
   readonly instances: number | null;
 }
 
-/** The `nodes` table that was believed, and who gave it. `at` is on Lockstep's clock, also for a dump. */
-export type ChosenRows = NodesTable & { readonly member: MemberName };
+/** The chosen `nodes` table and the member that supplied it. `at` is on Lockstep's clock, even for a dump. */
+export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
 export interface Diagnosis {
-  /** Sorted, at least one; `in-step` only alone. */
+  /** Sorted and never empty. `in-step` (healthy) never appears together with other findings. */
   readonly findings: readonly Finding[];
-  readonly rows: ChosenRows | null;
-  /** In configuration order, one per configured member. */
+  readonly rows: ChosenNodesTable | null;
+  /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberAssessment[];
 }

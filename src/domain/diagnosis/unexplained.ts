@@ -1,95 +1,114 @@
-/**
- * The last look: is anybody down of whom no rule has spoken? What can be said without a cause is said here, and it is little.
- */
-import { type Finding, findingOf } from '../finding/finding.ts';
-import type { Told } from '../message-params/index.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { saidIn } from './causes.ts';
+/** Fallback rule that runs after all other diagnosis rules. */
+import { type Finding, createFinding } from '../finding/finding.ts';
+import type { FindingData } from '../message-params/index.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { getErrorText } from './causes.ts';
 import { fatalEvidence, unitEvidence } from './daemon.ts';
-import { isSkewFailure, startedAt, waitsFor } from './log.ts';
-import { currentFatal, memberNow, type ReachedView, type Situation } from './situation.ts';
-import { clusterWorks, isServing } from './skew.ts';
-import { logEvidence, namesOf } from './text.ts';
+import { isSkewFailure, findDaemonStartTime, getWaitReason } from './log.ts';
+import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isClusterOperational, isMemberOnline } from './skew.ts';
+import { logEvidence, memberNames } from './text.ts';
 
 /**
- * The net below all rules: whoever was reached, does not serve, and is named in no finding yet. Without it a member could be down
- * and the card silent.
+ * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
+ * down without the card showing it.
  */
-export function unexplainedDown(situation: Situation, named: ReadonlySet<string>): readonly Finding[] {
-  const rest = situation.reached.filter(
-    (view) => !isServing(view) && view.facts.install !== 'absent' && !named.has(view.member),
+export function checkUnexplainedOffline(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
+  const unexplained = context.reached.filter(
+    (node) => !isMemberOnline(node) && node.facts.install !== 'absent' && !explained.has(node.member),
   );
-  const hanging = rest.filter((view) => view.phase === 'waiting' && hangs(view));
-  const starting = rest.filter((view) => view.phase === 'waiting' && !hanging.includes(view));
-  const crashing = rest.filter((view) => view.phase === 'crash-looping');
-  const behind = crashing.filter((view) => isSkewFailure(currentFatal(view)));
-  const silent = crashing.filter((view) => !behind.includes(view));
-  // Outside the snap nothing is looked for, so that nothing is seen there is no gap.
-  const unclear = rest.filter(
-    (view) => view.facts.install === 'snap' && (view.phase === 'unknown' || view.phase === 'stopped'),
+  const hanging = unexplained.filter((node) => node.phase === 'waiting' && isStartHung(node));
+  const starting = unexplained.filter((node) => node.phase === 'waiting' && !hanging.includes(node));
+  const crashing = unexplained.filter((node) => node.phase === 'crash-looping');
+  const behind = crashing.filter((node) => isSkewFailure(findCurrentFatal(node)));
+  const withoutCause = crashing.filter((node) => !behind.includes(node));
+  // The probe does not inspect an LXD that is not the snap, so missing facts are expected there.
+  const unclear = unexplained.filter(
+    (node) => node.facts.install === 'snap' && (node.phase === 'unknown' || node.phase === 'stopped'),
   );
-  const ages = starting.flatMap((view) => startingFor(view) ?? []);
+  const ages = starting.flatMap((node) => getStartDurationMs(node) ?? []);
   return [
-    ...hanging.map((view) => hangingStart(situation, view)),
-    ...plain(situation, starting, {
+    ...hanging.map((node) => reportHungStart(context, node)),
+    ...reportOffline(context, starting, {
       kind: 'daemon-down',
-      members: namesOf(starting),
+      members: memberNames(starting),
       says: {
         of: 'starting',
         forMs: ages.length === 0 ? null : Math.max(...ages),
-        isLeaderless: starting.some((view) => waitsFor(view.facts) === 'leader'),
+        isLeaderless: starting.some((node) => getWaitReason(node.facts) === 'leader'),
       },
     }),
-    ...plain(situation, behind, { kind: 'probe-incomplete', members: namesOf(behind), says: { of: 'behind' } }),
-    ...plain(situation, silent, { kind: 'crash-loop-other-cause', members: namesOf(silent), says: { line: null } }),
-    ...plain(situation, unclear, { kind: 'probe-incomplete', members: namesOf(unclear), says: { of: 'daemon' } }),
+    ...reportOffline(context, behind, {
+      kind: 'probe-incomplete',
+      members: memberNames(behind),
+      says: { of: 'behind' },
+    }),
+    ...reportOffline(context, withoutCause, {
+      kind: 'crash-loop-other-cause',
+      members: memberNames(withoutCause),
+      says: { line: null },
+    }),
+    ...reportOffline(context, unclear, {
+      kind: 'probe-incomplete',
+      members: memberNames(unclear),
+      says: { of: 'daemon' },
+    }),
   ];
 }
 
-/** A start takes minutes at most, also with many instances and pools, in ms. */
-const START_MS = 10 * 60_000;
+/**
+ * A start that takes longer than this is considered hung. Even with many instances and storage pools, a start takes
+ * only minutes.
+ */
+const MAX_START_MS = 10 * 60_000;
 
-/** How long a member has been starting, by its own log; null when that does not reach back to the start. */
-function startingFor(view: ReachedView): number | null {
-  const at = startedAt(view.facts);
-  return at === null ? null : memberNow(view.observation) - at;
+/**
+ * Returns how long the member has been starting according to its log, or null if the log does not go back to the start.
+ */
+function getStartDurationMs(node: ReachableMember): number | null {
+  const at = findDaemonStartTime(node.facts);
+  return at === null ? null : getMemberTime(node.observation) - at;
 }
 
-function hangs(view: ReachedView): boolean {
-  return waitsFor(view.facts) === null && (startingFor(view) ?? 0) > START_MS;
+function isStartHung(node: ReachableMember): boolean {
+  return getWaitReason(node.facts) === null && (getStartDurationMs(node) ?? 0) > MAX_START_MS;
 }
 
-/** It runs, it waits for nobody, and it has not come up for far too long. */
-function hangingStart(situation: Situation, view: ReachedView): Finding {
-  const { member } = view;
-  const last = view.facts.log.findLast((line) => line.pattern === 'last_line') ?? null;
-  return findingOf(
+/** Reports a daemon that is running and not waiting for other members, but has taken too long to become ready. */
+function reportHungStart(context: DiagnosisContext, node: ReachableMember): Finding {
+  const { member } = node;
+  const last = node.facts.log.findLast((line) => line.pattern === 'last_line') ?? null;
+  return createFinding(
     {
       kind: 'daemon-down',
       members: [member],
       says: {
         of: 'hanging',
-        forMs: startingFor(view) ?? 0,
-        // LXD says which part it brings up next: that is where it hangs.
+        forMs: getStartDurationMs(node) ?? 0,
+        // LXD logs each subsystem before it initializes it, so the last line shows where it hangs.
         at: /network/i.test(last?.said ?? '') ? 'networks' : 'storage',
-        said: last === null ? null : saidIn(last),
+        said: last === null ? null : getErrorText(last),
       },
     },
     {
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
-      evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(view)],
-      command: commandTo('status', situation.cluster),
+      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(node)],
+      command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
-function plain(situation: Situation, views: readonly ReachedView[], told: Told): readonly Finding[] {
-  if (views.length === 0) return [];
+function reportOffline(
+  context: DiagnosisContext,
+  nodes: readonly ReachableMember[],
+  findingData: FindingData,
+): readonly Finding[] {
+  if (nodes.length === 0) return [];
   return [
-    findingOf(told, {
-      severity: clusterWorks(situation) ? 'warning' : 'critical',
-      evidence: views.flatMap((view) => [...fatalEvidence(view), unitEvidence(view)]),
-      command: commandTo('status', situation.cluster),
+    createFinding(findingData, {
+      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      evidence: nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
+      command: buildNextCommand('status', context.cluster),
     }),
   ];
 }

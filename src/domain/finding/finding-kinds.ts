@@ -1,40 +1,50 @@
-/** Every kind of finding, and what it means for those who decide. Findings of one severity are shown in the order of the table. */
+/**
+ * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in table
+ * order.
+ */
 import type { RefusalCode } from '../plan/refusal.ts';
 
-interface KindTraits {
+interface FindingTraits {
   /**
-   * `story`: may be why a member does not serve. `trouble`: never why, but worth an incident while its member is down. `remark`: about a
-   * host, or about work under way, and worth no incident by itself.
+   * - `story`: a possible root cause of a member being offline.
+   * - `trouble`: never the root cause, but warrants an incident while its member is down.
+   * - `remark`: an advisory about a host or about work in progress, which alone warrants no incident.
    */
   readonly role: 'story' | 'trouble' | 'remark';
-  /** No change of the database while it lasts, and the code that says so. */
+  /** If set, database changes are refused with this code while the finding is present. */
   readonly refusal?: RefusalCode;
-  /** A move to another LXD would not end it, or can't be judged while it hides what the move would do. */
-  readonly settleFirst?: true;
-  /** `always`: said as mere information too, since everything is prepared for trouble. `never`: somebody is at work there and knows it. */
+  /**
+   * The finding must be resolved before a version change, because the change would not fix it or cannot be assessed
+   * while it is present.
+   */
+  readonly blocksVersionChange?: true;
+  /**
+   * `always`: monitoring reports the finding even at `info` severity, because it sets the stage for an outage. `never`:
+   * monitoring ignores it, because it reflects deliberate work on the cluster.
+   */
   readonly watch?: 'always' | 'never';
-  /** Part of what a refresh that goes from member to member looks like on its way. */
+  /** The finding is expected while a rolling refresh is in progress. */
   readonly rolling?: true;
-  /** The cluster is out of step while it holds, also when every member serves. */
-  readonly outOfStep?: true;
-  /** Lockstep does not get at what is wrong, so that no recovery can be offered for it. */
+  /** The cluster counts as unhealthy while the finding is present, even if every member is online. */
+  readonly unhealthy?: true;
+  /** The problem is beyond Lockstep's reach, so no recovery is offered. */
   readonly recoverable?: false;
 }
 
-const TRAITS = {
+const FINDING_TRAITS = {
   'in-step': { role: 'story' },
-  'database-silent': { role: 'story', refusal: 'probe-incomplete', settleFirst: true },
-  'crash-loop-other-cause': { role: 'story', refusal: 'crash-loop-other-cause', settleFirst: true },
-  'stale-counter': { role: 'story', outOfStep: true },
-  'stale-counter-while-serving': { role: 'story', outOfStep: true },
-  'mixed-binaries': { role: 'story', refusal: 'mixed-binaries', rolling: true, outOfStep: true },
-  'latent-skew': { role: 'story', outOfStep: true },
-  'upgrade-waiting': { role: 'story', rolling: true, outOfStep: true },
-  'schema-newer': { role: 'story', refusal: 'schema-newer', outOfStep: true },
+  'database-silent': { role: 'story', refusal: 'probe-incomplete', blocksVersionChange: true },
+  'crash-loop-other-cause': { role: 'story', refusal: 'crash-loop-other-cause', blocksVersionChange: true },
+  'stale-counter': { role: 'story', unhealthy: true },
+  'stale-counter-while-serving': { role: 'story', unhealthy: true },
+  'mixed-binaries': { role: 'story', refusal: 'mixed-binaries', rolling: true, unhealthy: true },
+  'latent-skew': { role: 'story', unhealthy: true },
+  'upgrade-waiting': { role: 'story', rolling: true, unhealthy: true },
+  'schema-newer': { role: 'story', refusal: 'schema-newer', unhealthy: true },
   'same-count-different-version': { role: 'remark', refusal: 'mixed-binaries', watch: 'always', rolling: true },
-  'self-healing-version': { role: 'story', rolling: true, outOfStep: true },
-  'inventory-mismatch': { role: 'story', refusal: 'inventory-mismatch', settleFirst: true },
-  'quorum-lost': { role: 'story', settleFirst: true, rolling: true, outOfStep: true },
+  'self-healing-version': { role: 'story', rolling: true, unhealthy: true },
+  'inventory-mismatch': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
+  'quorum-lost': { role: 'story', blocksVersionChange: true, rolling: true, unhealthy: true },
   'heartbeat-stale': { role: 'remark', rolling: true },
   'daemon-down': { role: 'story', rolling: true },
   'socket-missing': { role: 'story', rolling: true },
@@ -42,58 +52,61 @@ const TRAITS = {
   'auth-failed': { role: 'story', refusal: 'auth-failed', recoverable: false },
   'host-key-changed': { role: 'story', refusal: 'host-key-changed', recoverable: false },
   'sudo-refused': { role: 'story', refusal: 'sudo-refused', recoverable: false },
-  'lxd-missing': { role: 'story', refusal: 'lxd-missing', settleFirst: true, recoverable: false },
-  'not-clustered': { role: 'story', refusal: 'not-clustered', settleFirst: true, recoverable: false },
+  'lxd-missing': { role: 'story', refusal: 'lxd-missing', blocksVersionChange: true, recoverable: false },
+  'not-clustered': { role: 'story', refusal: 'not-clustered', blocksVersionChange: true, recoverable: false },
   'member-evacuated': { role: 'remark' },
-  'member-pending': { role: 'story', refusal: 'member-pending', settleFirst: true },
+  'member-pending': { role: 'story', refusal: 'member-pending', blocksVersionChange: true },
   'clock-skew': { role: 'remark', refusal: 'clock-skew' },
-  'patch-left-over': { role: 'remark', refusal: 'patch-left-over', settleFirst: true },
+  'patch-left-over': { role: 'remark', refusal: 'patch-left-over', blocksVersionChange: true },
   'refresh-in-progress': {
     role: 'remark',
     refusal: 'refresh-in-progress',
-    settleFirst: true,
+    blocksVersionChange: true,
     watch: 'never',
     rolling: true,
   },
   'auto-refresh-not-held': { role: 'remark', watch: 'always' },
   'disk-low': { role: 'remark', refusal: 'disk-low' },
-  'probe-incomplete': { role: 'story', settleFirst: true, rolling: true, recoverable: false },
-  'unknown-version': { role: 'trouble', refusal: 'unknown-version', settleFirst: true },
+  'probe-incomplete': { role: 'story', blocksVersionChange: true, rolling: true, recoverable: false },
+  'unknown-version': { role: 'trouble', refusal: 'unknown-version', blocksVersionChange: true },
   'running-differs-from-installed': { role: 'story', refusal: 'running-differs-from-installed', rolling: true },
-  'dead-row-blocks': { role: 'story', outOfStep: true },
+  'dead-row-blocks': { role: 'story', unhealthy: true },
   'refresh-blocked-by-lxd': { role: 'remark', rolling: true },
-  'schema-inconsistent': { role: 'story', refusal: 'schema-inconsistent', settleFirst: true, outOfStep: true },
-  'local-schema-newer': { role: 'story', refusal: 'local-schema-newer', outOfStep: true },
-  'own-row-missing': { role: 'story', refusal: 'own-row-missing', settleFirst: true },
-  'raft-damaged': { role: 'story', refusal: 'raft-damaged', settleFirst: true },
+  'schema-inconsistent': { role: 'story', refusal: 'schema-inconsistent', blocksVersionChange: true, unhealthy: true },
+  'local-schema-newer': { role: 'story', refusal: 'local-schema-newer', unhealthy: true },
+  'own-row-missing': { role: 'story', refusal: 'own-row-missing', blocksVersionChange: true },
+  'raft-damaged': { role: 'story', refusal: 'raft-damaged', blocksVersionChange: true },
   'healing-on': { role: 'remark' },
   'lxcfs-dead': { role: 'trouble' },
   'unit-failed-or-disabled': { role: 'story' },
-  'lxd-debug': { role: 'trouble', refusal: 'lxd-debug', settleFirst: true },
-  'recovery-tarball': { role: 'remark', refusal: 'recovery-tarball', settleFirst: true },
-  'extension-bump-env': { role: 'trouble', refusal: 'extension-bump-env', settleFirst: true },
-  'not-a-snap': { role: 'trouble', refusal: 'not-a-snap', settleFirst: true, recoverable: false },
+  'lxd-debug': { role: 'trouble', refusal: 'lxd-debug', blocksVersionChange: true },
+  'recovery-tarball': { role: 'remark', refusal: 'recovery-tarball', blocksVersionChange: true },
+  'extension-bump-env': { role: 'trouble', refusal: 'extension-bump-env', blocksVersionChange: true },
+  'not-a-snap': { role: 'trouble', refusal: 'not-a-snap', blocksVersionChange: true, recoverable: false },
   'held-elsewhere': { role: 'remark', watch: 'never' },
   'marker-unreadable': { role: 'remark' },
   'newer-in-channel': { role: 'story' },
-  'name-outdated': { role: 'story', refusal: 'inventory-mismatch', settleFirst: true },
+  'name-outdated': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
   'channel-differs': { role: 'story' },
-  'raft-node-left-over': { role: 'story', refusal: 'inventory-mismatch', settleFirst: true },
+  'raft-node-left-over': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
   'refresh-failed': { role: 'remark' },
   'reboot-due': { role: 'remark' },
   'channel-mismatch': { role: 'remark' },
   'store-closed': { role: 'remark' },
-} as const satisfies Record<string, KindTraits>;
+} as const satisfies Record<string, FindingTraits>;
 
-export type FindingKind = keyof typeof TRAITS;
+export type FindingKind = keyof typeof FINDING_TRAITS;
 
-export const FINDING_KINDS: readonly FindingKind[] = Object.keys(TRAITS).filter(isKnown);
+export const FINDING_KINDS: readonly FindingKind[] = Object.keys(FINDING_TRAITS).filter(isFindingKind);
 
-function isKnown(kind: string): kind is FindingKind {
-  return Object.hasOwn(TRAITS, kind);
+function isFindingKind(kind: string): kind is FindingKind {
+  return Object.hasOwn(FINDING_TRAITS, kind);
 }
 
-/** A timeline that a later version wrote may name a kind that is not in the table. */
-export function traitsOf(kind: FindingKind): KindTraits {
-  return isKnown(kind) ? TRAITS[kind] : { role: 'story' };
+/**
+ * Falls back to root-cause traits for an unknown kind, which a timeline written by a newer Lockstep version may
+ * contain.
+ */
+export function getFindingTraits(kind: FindingKind): FindingTraits {
+  return isFindingKind(kind) ? FINDING_TRAITS[kind] : { role: 'story' };
 }

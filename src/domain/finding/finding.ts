@@ -1,9 +1,9 @@
-/** What diagnosis says of a cluster: a kind with its values, the evidence, and what to do next. */
+/** A finding is one result of a diagnosis: a kind with its message params, the evidence and a remediation. */
 import type { MemberName } from '../common/ids.ts';
-import type { ActSays } from '../message-params/acts.ts';
-import type { Told } from '../message-params/index.ts';
-import type { EvidenceSays } from '../message-params/evidence.ts';
-import type { Way, WayCommand } from './remediation.ts';
+import type { ActionParams } from '../message-params/acts.ts';
+import type { FindingData } from '../message-params/index.ts';
+import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { Remediation, NextCommand } from './remediation.ts';
 import { FINDING_KINDS } from './finding-kinds.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
@@ -11,42 +11,49 @@ export type Severity = 'info' | 'warning' | 'critical';
 export interface Evidence {
   readonly member: MemberName;
   readonly source: 'log' | 'row' | 'binary' | 'api' | 'snap' | 'ssh';
-  /** ms since the epoch, UTC: a log line's own time, else when it was read; null when unknown. */
+  /** The log line's own timestamp, or else the time when the evidence was read (epoch ms). Null if unknown. */
   readonly at: number | null;
-  readonly says: EvidenceSays;
+  readonly says: EvidenceParams;
 }
 
-/** What to do: as the finding itself says it, or as the refusal to which it would lead. */
-export type FindingWay = Way<Told | ActSays>;
+/**
+ * A finding's remediation. The action comes from the finding itself, or from the refusal that the suggested command
+ * would run into.
+ */
+export type FindingRemediation = Remediation<FindingData | ActionParams>;
 
-interface Details {
+interface FindingDetails {
   readonly severity: Severity;
-  /** Whose trouble it explains, where that is not exactly `members`: who waits for whom, who would fail as well. */
+  /**
+   * The members whose state this finding explains, if that differs from `members`: for example, members that wait for
+   * these or would fail too.
+   */
   readonly covers?: readonly MemberName[];
   readonly evidence: readonly Evidence[];
-  /** Names of API extensions that the lower binary lacks, when they are known. */
+  /** The API extensions that the older binary lacks, if their names are known. */
   readonly extensionsMissing: readonly string[];
-  readonly way: FindingWay;
-  /** Nothing is wrong beside it: advice alone must not read like trouble. */
+  readonly way: FindingRemediation;
+  /** Set if the cluster is otherwise healthy, so that an advisory on its own does not read like an alert. */
   readonly besides?: 'in-step';
 }
 
-/** `members`, of what it tells: whom it is about, in configuration order. */
-export type Finding = Details & Told;
+/** A finding. Its `members` field lists the affected members in configuration order. */
+export type Finding = FindingDetails & FindingData;
 
-/** The finding that `told` tells; its act is told by itself, and `command` follows it. */
-export function findingOf(
-  told: Told,
-  { command, extensionsMissing = [], ...details }: Known & { readonly command: WayCommand },
+/** Creates a finding from its data. The remediation consists of the finding's own action, followed by `command`. */
+export function createFinding(
+  data: FindingData,
+  { command, extensionsMissing = [], ...details }: FindingOptions & { readonly command: NextCommand },
 ): Finding {
-  return { ...told, ...details, extensionsMissing, way: { act: told, command } };
+  return { ...data, ...details, extensionsMissing, way: { act: data, command } };
 }
 
-type Known = Omit<Details, 'way' | 'extensionsMissing'> & Partial<Pick<Details, 'extensionsMissing'>>;
+type FindingOptions = Omit<FindingDetails, 'way' | 'extensionsMissing'> &
+  Partial<Pick<FindingDetails, 'extensionsMissing'>>;
 
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
-/** Sorted by severity, then as in FINDING_KINDS; stable. */
+/** Stable sort by severity, then by the order of `FINDING_KINDS`. */
 export function sortFindings(findings: readonly Finding[]): readonly Finding[] {
   return [...findings].sort(
     (a, b) =>

@@ -1,36 +1,36 @@
 /**
- * What to do next, as a value: an act in words, and the command that follows it or does it. Owns how the two are put together; where a
- * command can be typed, and how, is known to who shows it.
+ * A remediation is the suggested next step: an action, and the command that performs it or follows it. The renderer
+ * decides how the command is displayed on each platform.
  */
 import type { ClusterName } from '../common/ids.ts';
 
 type CommandName = 'status' | 'explain' | 'recover' | 'check' | 'doctor' | 'upgrade';
 
-export interface WayCommand {
+export interface NextCommand {
   readonly name: CommandName;
   readonly cluster: ClusterName | null;
-  /** `{ strategy: 'sql-live', 'dry-run': true }` */
+  /** For example `{ strategy: 'sql-live', 'dry-run': true }`. */
   readonly options: Readonly<Record<string, string | true>>;
 }
 
-export interface Way<Act = string> {
-  /** Without a full stop; may name commands for the member's own shell. */
-  readonly act: Act;
-  readonly command: WayCommand | null;
+export interface Remediation<Action = string> {
+  /** The action to take. As text it has no final period, and may include shell commands to run on a member. */
+  readonly act: Action;
+  readonly command: NextCommand | null;
 }
 
-export function commandTo(
+export function buildNextCommand(
   name: CommandName,
   cluster: ClusterName | null = null,
-  options: WayCommand['options'] = {},
-): WayCommand {
+  options: NextCommand['options'] = {},
+): NextCommand {
   return { name, cluster, options };
 }
 
-/** `recover prod --dry-run`, as it is typed after `/lxd`. */
-export function commandWords({ name, cluster, options }: WayCommand): string {
-  const words = Object.entries(options).flatMap(([key, value]) =>
+/** Formats the command as typed after `/lxd`, for example `recover prod --dry-run`. */
+export function formatNextCommand({ name, cluster, options }: NextCommand): string {
+  const flags = Object.entries(options).flatMap(([key, value]) =>
     value === true ? [`--${key}`] : [`--${key}`, value],
   );
-  return [name, ...(cluster === null ? [] : [cluster]), ...words].join(' ');
+  return [name, ...(cluster === null ? [] : [cluster]), ...flags].join(' ');
 }

@@ -1,29 +1,35 @@
 /**
- * What may become of an incident, and what each change writes down. Pure; every change passes through here, so that what isn't
- * written here can't happen. A change that is refused leaves the incident as it is.
+ * The incident state machine: the allowed changes and the timeline entry that each one produces. Every incident change
+ * goes through this module. A refused change leaves the incident unmodified.
  *
- * `mitigated` means that the harm is over, `resolved` that the matter is closed. Opening it again forgets who acknowledged and
- * mitigated it the last time: the timeline keeps that.
+ * `mitigated` means that the impact has ended, and `resolved` that the incident is closed. Reopening clears who
+ * acknowledged and mitigated the incident; the timeline retains that history.
  */
 import { assertNever } from '../common/assert-never.ts';
-import { incidentEntry, type Incident, type IncidentSeverity, type IncidentState, type Moment } from './incident.ts';
+import {
+  buildIncidentEntry,
+  type Incident,
+  type IncidentSeverity,
+  type IncidentState,
+  type Attribution,
+} from './incident.ts';
 import { err, ok, type Result } from '../common/result.ts';
-import type { IncidentSays } from '../message-params/incident.ts';
-import type { UntoldEntry } from '../timeline/timeline.ts';
+import type { IncidentEvent } from '../message-params/incident.ts';
+import type { UnrenderedEntry } from '../timeline/timeline.ts';
 
 export type IncidentChange =
   /** `why` is a sentence for the timeline, or null. */
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
   | { readonly kind: 'resolve'; readonly summary: string | null }
-  /** `title`: what it is called from now on, where it is another trouble than the first. */
+  /** `title` renames the incident if it is reopened for a different problem. */
   | { readonly kind: 'reopen'; readonly why: string | null; readonly title?: string }
   | { readonly kind: 'lead'; readonly who: string }
-  /** More than it was: whoever is called by an incident is called again. */
+  /** Raises the severity. Users who are notified of incidents are mentioned again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string };
 
-/** The states in which each change may be made. */
-export const INCIDENT_CHANGES: Readonly<Record<IncidentChange['kind'], readonly IncidentState[]>> = {
+/** The states in which each change is allowed. */
+export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], readonly IncidentState[]>> = {
   acknowledge: ['open'],
   mitigate: ['open', 'acknowledged'],
   resolve: ['open', 'acknowledged', 'mitigated'],
@@ -32,38 +38,48 @@ export const INCIDENT_CHANGES: Readonly<Record<IncidentChange['kind'], readonly 
   worsen: ['open', 'acknowledged'],
 };
 
-export interface Changed {
+export interface IncidentTransition {
   readonly incident: Incident;
-  readonly entry: UntoldEntry;
+  readonly entry: UnrenderedEntry;
 }
 
-export function applyChange(
+export function transitionIncident(
   incident: Incident,
   change: IncidentChange,
-  moment: Moment,
-): Result<Changed, { readonly from: IncidentState; readonly change: IncidentChange['kind'] }> {
-  if (!INCIDENT_CHANGES[change.kind].includes(incident.state))
+  attribution: Attribution,
+): Result<IncidentTransition, { readonly from: IncidentState; readonly change: IncidentChange['kind'] }> {
+  if (!INCIDENT_TRANSITIONS[change.kind].includes(incident.state))
     return err({ from: incident.state, change: change.kind });
-  return ok(changed(incident, change, moment));
+  return ok(buildTransition(incident, change, attribution));
 }
 
-function changed(incident: Incident, change: IncidentChange, moment: Moment): Changed {
+function buildTransition(incident: Incident, change: IncidentChange, attribution: Attribution): IncidentTransition {
   const { id } = incident;
-  const entry = (says: IncidentSays): UntoldEntry => incidentEntry(incident, moment, says);
+  const entry = (payload: IncidentEvent): UnrenderedEntry => buildIncidentEntry(incident, attribution, payload);
   switch (change.kind) {
     case 'acknowledge':
       return {
-        incident: { ...incident, state: 'acknowledged', acknowledged: moment, lead: incident.lead ?? moment.by },
+        incident: {
+          ...incident,
+          state: 'acknowledged',
+          acknowledged: attribution,
+          lead: incident.lead ?? attribution.by,
+        },
         entry: entry({ code: 'incident-acknowledged', incident: id, why: change.why ?? null }),
       };
     case 'mitigate':
       return {
-        incident: { ...incident, state: 'mitigated', mitigated: moment },
+        incident: { ...incident, state: 'mitigated', mitigated: attribution },
         entry: entry({ code: 'incident-mitigated', incident: id, why: change.why }),
       };
     case 'resolve':
       return {
-        incident: { ...incident, state: 'resolved', resolved: moment, summary: change.summary ?? incident.summary },
+        incident: {
+          ...incident,
+          state: 'resolved',
+          resolved: attribution,
+          summary: change.summary ?? incident.summary,
+        },
         entry: entry({ code: 'incident-resolved', incident: id, why: change.summary }),
       };
     case 'reopen':

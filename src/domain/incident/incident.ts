@@ -1,34 +1,37 @@
 /**
- * An incident: what is wrong with one cluster, from the moment that somebody said so to the moment that it is over. Owns the
- * record and the entries of its life; which change may follow which is in `incident-machine.ts`. A cluster has at most one that
- * is not resolved: what comes after joins it.
+ * An incident tracks a problem with one cluster from its first report until it is resolved. This module defines the
+ * record and its timeline entries; the allowed state changes are in `incident-machine.ts`. A cluster has at most one
+ * unresolved incident, and later problems join it.
  */
 import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { Platform } from '../policy/person.ts';
-import type { IncidentSays } from '../message-params/incident.ts';
-import type { UntoldEntry } from '../timeline/timeline.ts';
+import type { IncidentEvent } from '../message-params/incident.ts';
+import type { UnrenderedEntry } from '../timeline/timeline.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
 
-/** Worst first. */
+/** Most severe first. */
 export const INCIDENT_SEVERITIES = ['critical', 'major', 'minor'] as const;
 export type IncidentSeverity = (typeof INCIDENT_SEVERITIES)[number];
 
 export const INCIDENT_ORIGINS = ['person', 'recover', 'watch'] as const;
 export type IncidentOrigin = (typeof INCIDENT_ORIGINS)[number];
 
-/** A resolved incident is opened again, instead of a new one, when trouble returns within this time, in ms. */
+/**
+ * If a problem recurs within this time after an incident was resolved, that incident is reopened instead of creating a
+ * new one.
+ */
 export const REOPEN_GRACE_MS = 30 * 60_000;
 
-/** When something was done (ms UTC), and by whom as described. */
-export interface Moment {
+/** When an action happened (epoch ms), and the display name of who performed it. */
+export interface Attribution {
   readonly at: number;
   readonly by: string;
 }
 
-/** Where it was opened; its cards are the store's. */
-interface IncidentPlace {
+/** The chat location where the incident was opened. Its cards are tracked separately in the database. */
+interface IncidentLocation {
   readonly platform: Platform;
   readonly channel: string;
   readonly thread: string | null;
@@ -40,19 +43,19 @@ export interface Incident {
   readonly title: string;
   readonly severity: IncidentSeverity;
   readonly state: IncidentState;
-  /** Who leads, as described; null while nobody does. */
+  /** Display name of the incident lead, or null if there is none. */
   readonly lead: string | null;
   readonly origin: IncidentOrigin;
-  readonly place: IncidentPlace;
-  readonly opened: Moment;
-  readonly acknowledged: Moment | null;
-  readonly mitigated: Moment | null;
-  readonly resolved: Moment | null;
-  /** How often it was opened again. */
+  readonly place: IncidentLocation;
+  readonly opened: Attribution;
+  readonly acknowledged: Attribution | null;
+  readonly mitigated: Attribution | null;
+  readonly resolved: Attribution | null;
+  /** The number of times the incident was reopened. */
   readonly reopens: number;
-  /** What a person said of it at the end. */
+  /** The summary that a user gave when resolving the incident. */
   readonly summary: string | null;
-  /** Oldest first. */
+  /** Linked runs, oldest first. */
   readonly runs: readonly RunId[];
 }
 
@@ -62,11 +65,11 @@ export interface NewIncident {
   readonly title: string;
   readonly severity: IncidentSeverity;
   readonly origin: IncidentOrigin;
-  readonly place: IncidentPlace;
-  readonly opened: Moment;
+  readonly place: IncidentLocation;
+  readonly opened: Attribution;
 }
 
-export function newIncident(input: NewIncident): Incident {
+export function createIncident(input: NewIncident): Incident {
   return {
     ...input,
     state: 'open',
@@ -80,61 +83,72 @@ export function newIncident(input: NewIncident): Incident {
   };
 }
 
-export function isOver(incident: Pick<Incident, 'state'>): boolean {
+export function isIncidentResolved(incident: Pick<Incident, 'state'>): boolean {
   return incident.state === 'resolved';
 }
 
-/** Its harm was over, and there is harm again: it does not stay "mitigated" while the cluster is down. */
+/** Returns whether a mitigated incident has new impact. It must not stay "mitigated" while the cluster is down. */
 function isRelapse(incident: Pick<Incident, 'state'>, { severity }: Pick<NewIncident, 'severity'>): boolean {
   return incident.state === 'mitigated' && severity !== 'minor';
 }
 
-/** Whether trouble at `now` belongs to this resolved incident rather than to a new one. */
-export function isWithinGrace(incident: Incident, now: number, graceMs: number): boolean {
+/** Returns whether a problem at `now` should reopen this resolved incident instead of creating a new one. */
+export function isWithinReopenGrace(incident: Incident, now: number, graceMs: number): boolean {
   return incident.resolved !== null && now - incident.resolved.at <= graceMs;
 }
 
-export type Belonging =
+export type IncidentMatch =
   | { readonly kind: 'joins'; readonly incident: Incident }
   | { readonly kind: 'reopens'; readonly incident: Incident; readonly why: string; readonly title?: string }
   | { readonly kind: 'new' };
 
-/** Where trouble belongs, beside the cluster's open incident and the one that was resolved last. */
-export function belongingOf(
-  wanted: NewIncident,
+/**
+ * Decides whether a new problem joins the cluster's open incident, reopens an incident or needs a new one. `last` is
+ * the most recently resolved incident.
+ */
+export function matchIncident(
+  requested: NewIncident,
   { open, last }: { readonly open: Incident | null; readonly last: Incident | null },
   graceMs: number,
-): Belonging {
-  if (open !== null && !isRelapse(open, wanted)) return { kind: 'joins', incident: open };
-  const before = open ?? last;
-  if (before === null || (before !== open && !isWithinGrace(before, wanted.opened.at, graceMs))) return { kind: 'new' };
-  // What a person called it stays; what Lockstep did is the trouble of that time.
-  const title = before.origin === 'person' ? {} : { title: wanted.title };
-  return { kind: 'reopens', incident: before, why: wanted.title, ...title };
+): IncidentMatch {
+  if (open !== null && !isRelapse(open, requested)) return { kind: 'joins', incident: open };
+  const previous = open ?? last;
+  if (previous === null || (previous !== open && !isWithinReopenGrace(previous, requested.opened.at, graceMs)))
+    return { kind: 'new' };
+  // Keep a title that a user chose. Replace a generated title, because it describes the earlier problem.
+  const title = previous.origin === 'person' ? {} : { title: requested.title };
+  return { kind: 'reopens', incident: previous, why: requested.title, ...title };
 }
 
-/** An entry of its life. The store makes it in the commit that changes the incident, since only there it is known what happened. */
-export function incidentEntry(incident: Incident, moment: Moment, says: IncidentSays): UntoldEntry {
+/**
+ * Builds a timeline entry for an incident change. The store calls this within the transaction that changes the
+ * incident, because the outcome is known only there.
+ */
+export function buildIncidentEntry(
+  incident: Incident,
+  attribution: Attribution,
+  payload: IncidentEvent,
+): UnrenderedEntry {
   return {
-    happenedAt: moment.at,
-    kind: says.code,
+    happenedAt: attribution.at,
+    kind: payload.code,
     cluster: incident.cluster,
     run: null,
     incident: incident.id,
     member: null,
-    actor: moment.by,
-    says,
+    actor: attribution.by,
+    says: payload,
     evidence: null,
   };
 }
 
-/** `leadUp`: numbers of the entries that led to it. */
-export function openedEntry(incident: Incident, leadUp: readonly number[]): UntoldEntry {
+/** `leadUp` holds the sequence numbers of the entries that led up to the incident. */
+export function buildOpenedEntry(incident: Incident, leadUp: readonly number[]): UnrenderedEntry {
   const { id, severity, title } = incident;
-  const says = { code: 'incident-opened', incident: id, severity, title } as const;
-  return withLeadUp(incidentEntry(incident, incident.opened, says), leadUp);
+  const payload = { code: 'incident-opened', incident: id, severity, title } as const;
+  return withLeadUp(buildIncidentEntry(incident, incident.opened, payload), leadUp);
 }
 
-export function withLeadUp(entry: UntoldEntry, leadUp: readonly number[]): UntoldEntry {
+export function withLeadUp(entry: UnrenderedEntry, leadUp: readonly number[]): UnrenderedEntry {
   return leadUp.length === 0 ? entry : { ...entry, includes: leadUp };
 }

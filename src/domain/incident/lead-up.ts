@@ -1,97 +1,117 @@
 /**
- * What led to an incident: entries that stood on record before somebody opened it, and are part of its timeline all the same. Pure.
- * They keep the place and the hash that they have; the entry that opens the incident names them, so that the chain covers the link.
+ * Selects the lead-up of an incident: entries that were recorded before it was opened but belong in its timeline. These
+ * entries keep their position and hash. The entry that opens the incident lists them, so the hash chain covers the
+ * link.
  *
- * It is what was recorded since trouble began, and where the cause is known, the entry that told it first, however old it is.
+ * The lead-up is everything recorded since the problem began. If the cause is known, it also includes the entry that
+ * first reported the cause, regardless of its age.
  */
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
-import { toldState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
-import { isSideRemark } from '../watch/assessment.ts';
+import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { isAdvisory } from '../watch/assessment.ts';
 
-/** What whoever opens it knows of its cause. */
-export interface Because {
-  /** What it is opened for. */
+/** What the caller that opens an incident knows about its cause. */
+export interface IncidentCause {
+  /** The findings for which the incident is opened. */
   readonly findings: readonly FindingKind[];
-  /** First sighting, ms UTC; null where that is not known. */
+  /** When the problem was first observed (epoch ms), or null if unknown. */
   readonly since: number | null;
 }
 
-export interface Opening {
+export interface IncidentOpening {
   readonly incident: IncidentId;
-  /** ms UTC. */
+  /** Epoch ms. */
   readonly at: number;
-  /** Null when a person opens it: then it is whatever holds that keeps a cluster from being in step. */
-  readonly because: Because | null;
+  /** Null if a user opens the incident. Every active finding except advisories then counts as a cause. */
+  readonly because: IncidentCause | null;
 }
 
-/** What is older led to something else, or has been so for long; in ms. */
-export const LONGEST_LEAD_MS = 24 * 3_600_000;
-const MOST = 200;
-const DOWN: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched', 'unreachable']);
+/** Entries older than this are assumed to be unrelated or to describe a long-standing condition. */
+export const MAX_LEAD_UP_MS = 24 * 3_600_000;
+const MAX_LEAD_UP_ENTRIES = 200;
+const DOWN_STATES: ReadonlySet<MemberState> = new Set([
+  'waiting',
+  'crash-looping',
+  'stopped',
+  'patched',
+  'unreachable',
+]);
 
-/** Numbers of the entries, oldest first. `entries`: those of its cluster, in the order of their numbers. */
-export function leadUpTo(entries: readonly TimelineEntry[], opening: Opening): readonly number[] {
+/**
+ * Returns the sequence numbers of the lead-up entries, oldest first. `entries` must be the cluster's entries in
+ * sequence order.
+ */
+export function findLeadUp(entries: readonly TimelineEntry[], opening: IncidentOpening): readonly number[] {
   const { because } = opening;
   const isCause = (kind: FindingKind): boolean =>
-    because === null ? !isSideRemark(kind) : because.findings.includes(kind);
-  const { holding, began } = troubleIn(entries, isCause);
-  const isRecent = ({ recordedAt }: TimelineEntry): boolean => opening.at - recordedAt <= LONGEST_LEAD_MS;
-  const isSince = ({ sequence, recordedAt }: TimelineEntry): boolean =>
+    because === null ? !isAdvisory(kind) : because.findings.includes(kind);
+  const { active, began } = findActiveProblems(entries, isCause);
+  const isRecent = ({ recordedAt }: TimelineEntry): boolean => opening.at - recordedAt <= MAX_LEAD_UP_MS;
+  const isSinceOnset = ({ sequence, recordedAt }: TimelineEntry): boolean =>
     (began !== null && sequence >= began) || (because?.since != null && recordedAt >= because.since);
-  const isNamed = ({ kind }: TimelineEntry): boolean => because !== null && kind === 'finding-appeared';
+  const isKnownCause = ({ kind }: TimelineEntry): boolean => because !== null && kind === 'finding-appeared';
   return entries
     .filter((entry) => {
       if (entry.incident === opening.incident) return false;
-      if (holding.has(entry)) return isRecent(entry) || isNamed(entry);
-      return entry.incident === null && isRecent(entry) && isSince(entry);
+      if (active.has(entry)) return isRecent(entry) || isKnownCause(entry);
+      return entry.incident === null && isRecent(entry) && isSinceOnset(entry);
     })
-    .slice(-MOST)
+    .slice(-MAX_LEAD_UP_ENTRIES)
     .map(({ sequence }) => sequence);
 }
 
-interface TroubleNow {
-  /** The entries that tell what holds still. */
-  readonly holding: ReadonlySet<TimelineEntry>;
-  /** First entry of the look that saw the first of it; null while there is none. */
+interface ActiveProblems {
+  /** The entries that report problems that are still active. */
+  readonly active: ReadonlySet<TimelineEntry>;
+  /**
+   * Sequence number of the first entry of the probe that first observed the problem. Null if there is no active
+   * problem.
+   */
   readonly began: number | null;
 }
 
-function troubleIn(entries: readonly TimelineEntry[], isCause: (kind: FindingKind) => boolean): TroubleNow {
-  const holding = new Map<string, TimelineEntry>();
+function findActiveProblems(
+  entries: readonly TimelineEntry[],
+  isCause: (kind: FindingKind) => boolean,
+): ActiveProblems {
+  const active = new Map<string, TimelineEntry>();
   let began: number | null = null;
-  for (const look of looksOf(entries)) {
-    for (const entry of look) apply(holding, entry, isCause);
-    if (holding.size === 0) began = null;
-    else began ??= look[0]?.sequence ?? null;
+  for (const batch of groupByProbe(entries)) {
+    for (const entry of batch) applyEntry(active, entry, isCause);
+    if (active.size === 0) began = null;
+    else began ??= batch[0]?.sequence ?? null;
   }
-  return { holding: new Set(holding.values()), began };
+  return { active: new Set(active.values()), began };
 }
 
-/** What was written in one commit: between a finding that went and the one that took its place there was no calm. */
-function looksOf(entries: readonly TimelineEntry[]): readonly (readonly TimelineEntry[])[] {
-  const looks: TimelineEntry[][] = [];
+/**
+ * Groups entries that were written in the same transaction. If one probe clears a finding and reports another, the
+ * cluster was not healthy in between.
+ */
+function groupByProbe(entries: readonly TimelineEntry[]): readonly (readonly TimelineEntry[])[] {
+  const batches: TimelineEntry[][] = [];
   for (const entry of entries) {
-    const look = looks.at(-1);
-    if (look?.[0]?.recordedAt === entry.recordedAt) look.push(entry);
-    else looks.push([entry]);
+    const batch = batches.at(-1);
+    if (batch?.[0]?.recordedAt === entry.recordedAt) batch.push(entry);
+    else batches.push([entry]);
   }
-  return looks;
+  return batches;
 }
 
-function apply(
-  holding: Map<string, TimelineEntry>,
+function applyEntry(
+  active: Map<string, TimelineEntry>,
   entry: TimelineEntry,
   isCause: (kind: FindingKind) => boolean,
 ): void {
   const { kind, member, finding, members = [] } = entry;
-  const state = toldState(entry);
+  const state = getReportedState(entry);
   if (state !== null) {
-    if (DOWN.has(state)) holding.set(`member ${member}`, entry);
-    else holding.delete(`member ${member}`);
+    if (DOWN_STATES.has(state)) active.set(`member ${member}`, entry);
+    else active.delete(`member ${member}`);
   }
   if (finding === undefined || finding === 'in-step') return;
   const key = `${finding}@${members.join(',')}`;
-  if (kind === 'finding-cleared') holding.delete(key);
-  if (kind === 'finding-appeared' && isCause(finding)) holding.set(key, entry);
+  if (kind === 'finding-cleared') active.delete(key);
+  if (kind === 'finding-appeared' && isCause(finding)) active.set(key, entry);
 }

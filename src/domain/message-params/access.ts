@@ -1,10 +1,10 @@
-/** Why somebody may not, or not now, as values. `src/messages/access.ts` has the sentences. */
+/** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
 import type { ClusterName } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster.ts';
 import type { Strategy } from '../strategies/index.ts';
 
-export type AccessSays =
-  /** `nobody`: the configuration names nobody for it. */
+export type AccessDenialParams =
+  /** The user lacks the role. `nobody`: the configuration assigns the role to no one. */
   | {
       readonly of: 'no-role';
       readonly role: 'viewer' | 'operator' | 'approver';
@@ -12,24 +12,33 @@ export type AccessSays =
       readonly nobody: boolean;
     }
   | { readonly of: 'not-for-glass'; readonly cluster: ClusterName }
-  /** Asked for the run: `word` stands for what Lockstep did not see. `nobody`: nobody else is named. */
+  /**
+   * The user requested the run, and so cannot approve it (`plan`) or mark a step as done (`word`). `nobody`: no other
+   * approver is configured.
+   */
   | { readonly of: 'own'; readonly what: 'plan' | 'word'; readonly nobody: boolean }
   | { readonly of: 'console'; readonly cluster: ClusterName }
   | { readonly of: 'takes-glass'; readonly what: Strategy | 'take-over' }
   | { readonly of: 'window'; readonly cluster: ClusterName; readonly window: ChangeWindow };
 
-/** Why an approval that was given counts for nothing now. */
-export type LapsedWhy = 'same-person' | 'requester' | 'console' | 'no-approver' | 'not-for-glass' | 'unconfirmed';
+/** Why an earlier approval is no longer valid. */
+export type InvalidationReason =
+  | 'same-person'
+  | 'requester'
+  | 'console'
+  | 'no-approver'
+  | 'not-for-glass'
+  | 'unconfirmed';
 
-export interface LapsedSays {
-  /** Who gave it, as described. */
+export interface InvalidApprovalParams {
+  /** Display name of the approver. */
   readonly by: string;
-  readonly why: LapsedWhy;
+  readonly why: InvalidationReason;
   readonly cluster: ClusterName;
 }
 
-export interface CountSays {
-  readonly lapsed: readonly LapsedSays[];
+export interface ApprovalCountParams {
+  readonly lapsed: readonly InvalidApprovalParams[];
   readonly counting: number;
   readonly required: number;
 }

@@ -1,9 +1,12 @@
-/** What a person does about a refusal, before the command that follows. */
+/**
+ * Message params for the action that a user should take after a refusal, and for the equivalent commands to run
+ * manually on members.
+ */
 import type { MemberName, RunId } from '../common/ids.ts';
-import type { ByHand } from './by-hand.ts';
+import type { ManualCommandParams } from './by-hand.ts';
 
-/** Something is done outside Lockstep, and then the cluster is read again. */
-export type Chore =
+/** A task that the user performs outside Lockstep before probing the cluster again. */
+export type ManualTask =
   | 'wait-seconds'
   | 'wait-minute'
   | 'find-marker'
@@ -33,20 +36,20 @@ export type Chore =
   | 'update-zfs'
   | 'renew-certificate';
 
-/** The run that holds a cluster. */
+/** The run that currently locks a cluster. */
 export interface StartedRun {
   readonly id: RunId;
   readonly isUpgrade: boolean;
   readonly isPaused: boolean;
 }
 
-export type ActSays =
+export type ActionParams =
   | { readonly of: 'follow-run'; readonly run: StartedRun }
-  /** `byHand`: what that strategy does, as a person would type it; null where it is more than that. */
-  | { readonly of: 'safe-now'; readonly byHand: ByHand | null }
+  /** `byHand`: the manual equivalent of the suggested strategy, or null if the strategy is more than a few commands. */
+  | { readonly of: 'safe-now'; readonly byHand: ManualCommandParams | null }
   | { readonly of: 'ask-again' | 'nothing' | 'keep-running' | 'other-plan' }
-  /** What `explain` is asked for. */
+  /** Actions that refer the user to `explain`, by what to look for in its output. */
   | { readonly of: 'see-why' | 'see-measurement' | 'see-member' | 'decide-version' }
-  | { readonly of: 'by-hand'; readonly does: ByHand }
+  | { readonly of: 'by-hand'; readonly does: ManualCommandParams }
   | { readonly of: 'read-log'; readonly members: readonly MemberName[] }
-  | { readonly of: 'chore'; readonly chore: Chore };
+  | { readonly of: 'chore'; readonly chore: ManualTask };

@@ -1,43 +1,42 @@
-/** What a person can type on the members, with the numbers of this cluster. */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 
-/** Recorded numbers of API extensions, in which rows they change, and from what. */
-export interface Statement {
+/** An SQL update of the recorded API extension counts: the new count, the affected rows and their old counts. */
+export interface CountUpdateParams {
   readonly target: number;
   readonly schema: number;
   readonly rowIds: readonly number[];
   readonly oldCounts: readonly number[];
 }
 
-export interface Refresh {
+export interface ManualRefreshParams {
   readonly members: readonly MemberName[];
-  /** Null when none is known for this architecture. */
+  /** Null if no revision is known for this architecture. */
   readonly revision: string | null;
-  /** Null when that is not known either. */
+  /** Null if the architecture is unknown. */
   readonly architecture: string | null;
-  /** Of a snap in devmode snapd gives another revision in devmode alone. */
+  /** If the installed snap is in devmode, snapd installs another revision only in devmode. */
   readonly isDevmode: boolean;
 }
 
-export type ByHand =
-  /** Back: to the track of the others. */
+export type ManualCommandParams =
+  /** Refresh these members to `version`. `roll-back` returns them to the track of the other members. */
   | {
       readonly of: 'roll-forward' | 'roll-back';
       readonly members: readonly MemberName[];
       readonly version: string;
-      readonly refreshes: readonly Refresh[];
+      readonly refreshes: readonly ManualRefreshParams[];
     }
   | {
       readonly of: 'sql';
       readonly member: MemberName;
-      /** Before anything else. */
+      /** Whether the statements must be run before any other step. */
       readonly isFirst: boolean;
-      readonly statements: readonly Statement[];
+      readonly statements: readonly CountUpdateParams[];
     }
   | { readonly of: 'remove-dead'; readonly dead: MemberName; readonly serving: MemberName }
-  /** `isReset`: systemd has given one of them up, and does not start it before its count of failures is forgotten. */
+  /** `isReset`: a unit has failed, and systemd will not start it until its failure count is reset. */
   | { readonly of: 'start'; readonly members: readonly MemberName[]; readonly isReset: boolean }
-  /** Another installation's run, which holds the cluster until then, ms UTC. */
+  /** End another installation's run, which locks the cluster until `until` (epoch ms). */
   | {
       readonly of: 'end-other-run';
       readonly installation: string;

@@ -1,19 +1,19 @@
-/** Why an approved plan is not the one for the cluster any more. */
+/** Why an approved plan no longer matches the cluster. */
 import type { MemberName } from '../common/ids.ts';
-import type { StepCall } from '../plan/step.ts';
+import type { StepParams } from '../plan/step.ts';
 import type { Strategy } from '../strategies/index.ts';
 import type { ChangedFact } from '../plan/plan-facts.ts';
-import type { RefusalSays } from './refusals/index.ts';
+import type { RefusalParams } from './refusals/index.ts';
 
-export type ChangedSays =
+export type PlanChangeParams =
   | ({ readonly of: 'other-fact' } & ChangedFact)
-  /** As an older Lockstep kept one: in words. */
+  /** Legacy format: older Lockstep versions stored the changed fact as text. */
   | { readonly of: 'fact'; readonly name: string; readonly was: string; readonly is: string }
-  | { readonly of: 'refused'; readonly says: RefusalSays }
-  /** What it would do besides, and what it would not do any more. */
+  | { readonly of: 'refused'; readonly says: RefusalParams }
+  /** A step that a new plan would add (`added`) or drop (`gone`). */
   | {
       readonly of: 'added' | 'gone';
       readonly strategy: Strategy;
-      readonly call: StepCall;
+      readonly call: StepParams;
       readonly member: MemberName;
     };

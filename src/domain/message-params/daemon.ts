@@ -1,45 +1,47 @@
-/** What findings about a member's own LXD and its service say. */
 import type { MemberName } from '../common/ids.ts';
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-/** A log line that says why a start failed. */
-export interface Line {
-  /** Its name in the table of patterns. */
+/** A log line that explains a failed start. */
+export interface FailureLine {
+  /** The id of the matching log pattern. */
   readonly pattern: string;
-  /** The member's own text, one line. */
+  /** The error text on one line. Untrusted member output. */
   readonly said: string;
-  /** The program that it misses, where it is about one. */
+  /** The missing program, if the error is about a missing program. */
   readonly tool: string | null;
 }
 
-export interface DaemonSays {
+export interface DaemonFindingParams {
   'daemon-down':
     | {
         readonly of: 'stopped';
-        /** Of whom the cluster heard a moment ago all the same. */
+        /** Stopped members for which the cluster still has a recent heartbeat. */
         readonly heard: readonly MemberName[];
       }
     | { readonly of: 'starting'; readonly forMs: number | null; readonly isLeaderless: boolean }
     | {
         readonly of: 'hanging';
         readonly forMs: number;
-        /** What it brings up next. */
+        /** The subsystem that LXD is initializing. */
         readonly at: 'networks' | 'storage';
-        /** The last that it says: its own text, one line. */
+        /** The last log line. Untrusted member output. */
         readonly said: string | null;
       };
   'unit-failed-or-disabled':
     | {
-        /** systemd stopped trying. `versions` and `elsewhere`: another finding tells why; `unread`: its log does not. */
+        /**
+         * systemd has stopped restarting the unit. If `why` is `versions` or `elsewhere`, another finding gives the
+         * cause. If it is `unread`, the log shows no cause.
+         */
         readonly of: 'given-up';
         readonly why: 'line' | 'versions' | 'elsewhere' | 'unread';
-        readonly line: Line | null;
+        readonly line: FailureLine | null;
       }
     | { readonly of: 'switched-off'; readonly by: 'snap' | 'sockets' | null }
     | { readonly of: 'not-after-reboot' }
     | { readonly of: 'broken'; readonly revision: string };
-  'socket-missing': Nothing;
-  'crash-loop-other-cause': { readonly line: Line | null };
-  /** The members' own text, where all say the same. */
+  'socket-missing': NoParams;
+  'crash-loop-other-cause': { readonly line: FailureLine | null };
+  /** `said`: the error text if it is the same on all members. Untrusted member output. */
   'raft-damaged': { readonly said: string | null };
 }

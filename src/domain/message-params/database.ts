@@ -1,18 +1,20 @@
-/** What findings about the cluster's database as a whole say. */
 import type { MemberName } from '../common/ids.ts';
 
-/** Why a member can't talk to another one, by what it logs when it dials it. */
-export type DialTrouble = 'expired' | 'certificate' | 'forbidden' | 'names' | 'own-address' | 'network' | 'nobody';
+/**
+ * The category of the error that a member logs when it cannot connect to a peer. `nobody` means that the connection was
+ * refused.
+ */
+export type DialErrorKind = 'expired' | 'certificate' | 'forbidden' | 'names' | 'own-address' | 'network' | 'nobody';
 
-export interface DatabaseSays {
+export interface DatabaseFindingParams {
   'quorum-lost':
     | {
-        /** Enough voters run, and they find no leader. */
+        /** Enough voters are running, but they cannot find a leader. */
         readonly of: 'apart';
         readonly running: readonly MemberName[];
-        /** Null when their logs don't tell. */
-        readonly trouble: DialTrouble | null;
-        /** A member's own text, one line. */
+        /** Null if the logs show no known dial error. */
+        readonly trouble: DialErrorKind | null;
+        /** The dial error on one line. Untrusted member output. */
         readonly said: string | null;
       }
     | {
@@ -20,25 +22,27 @@ export interface DatabaseSays {
         /** Voters that are stopped. */
         readonly stopped: readonly MemberName[];
         readonly unseen: readonly MemberName[];
-        /** Voters known to run, voters that have to, and all of them. */
+        /** The number of voters known to be running. `needed` is the quorum size, and `voters` is the total. */
         readonly running: number;
         readonly needed: number;
         readonly voters: number;
-        /** Who could go on without the lost ones; null where it is enough to start those that are stopped. */
+        /**
+         * A member that could continue without the lost voters. Null if starting the stopped voters restores quorum.
+         */
         readonly survivor: MemberName | null;
       };
   'heartbeat-stale': {
     readonly ages: readonly { readonly member: MemberName; readonly ageMs: number }[];
     readonly thresholdS: number;
     readonly areOthersFresh: boolean;
-    /** A start explains it. */
+    /** Whether a recent start explains the stale heartbeats. */
     readonly isStart: boolean;
   };
   'database-silent': {
-    /** A member's own text, one line. */
+    /** The database error on one line. Untrusted member output. */
     readonly said: string | null;
     readonly isDisk: boolean;
-    /** Members whose copy of the database is not needed. */
+    /** Members with the spare role, whose copy of the database is not needed. */
     readonly spares: readonly MemberName[];
   };
 }

@@ -1,21 +1,24 @@
-/** What the end of a run lacks, and what else is to be told of it. */
+/**
+ * Message params that are embedded in run events: unmet checks of the final verification, step results, and the reasons
+ * why a plan no longer matches the cluster.
+ */
 import type { DaemonPhase } from '../diagnosis/types.ts';
 import type { MemberName } from '../common/ids.ts';
 
-/** What one member's row has recorded. */
-interface Recorded {
+/** The API extension count and schema version in a member's row. */
+interface RecordedVersion {
   readonly extensions: number;
   readonly schema: number;
 }
 
-type OfCluster = { readonly member: null } & (
+type UnmetClusterCheck = { readonly member: null } & (
   | { readonly code: 'no-live-rows' }
-  /** Null where it could not be read. */
+  /** A schema version is null if it could not be read. */
   | { readonly code: 'schema-changed'; readonly schema: number | null; readonly planned: number | null }
   | { readonly code: 'healing'; readonly seconds: number | null; readonly before: number }
 );
 
-type OfMember = { readonly member: MemberName } & (
+type UnmetMemberCheck = { readonly member: MemberName } & (
   | {
       readonly code:
         | 'unreachable'
@@ -28,31 +31,31 @@ type OfMember = { readonly member: MemberName } & (
         | 'instances-unknown';
     }
   | { readonly code: 'not-ready'; readonly phase: DaemonPhase }
-  | { readonly code: 'row-differs'; readonly recorded: Recorded; readonly planned: Recorded }
-  /** API extensions; null where they are not known. */
+  | { readonly code: 'row-differs'; readonly recorded: RecordedVersion; readonly planned: RecordedVersion }
+  /** API extension counts, null if unknown. */
   | {
       readonly code: 'count-differs';
       readonly running: number | null;
       readonly installed: number | null;
       readonly planned: number;
     }
-  /** Of the member that was given up; null where it has no row. */
+  /** The row of the excluded dead member. `extensions` is null if it has no row. */
   | { readonly code: 'dead-row'; readonly extensions: number | null; readonly planned: number }
-  /** As LXD lists it, in small letters: its own text. Null where nobody does. */
+  /** The member's status in LXD's cluster list, in lowercase. Untrusted member output. Null if no member lists it. */
   | { readonly code: 'status'; readonly listed: string | null }
   | { readonly code: 'heartbeat'; readonly advances: number; readonly isSinceReady: boolean }
   | { readonly code: 'left-over'; readonly isRead: boolean }
-  /** Numbers of snapd's changes. */
+  /** `changes` holds snapd change ids. */
   | { readonly code: 'snap-change'; readonly changes: readonly string[] }
   | { readonly code: 'instances-ended'; readonly ended: number; readonly all: number }
-  /** Containers that ran on without it; null where no LXCFS runs at all. */
+  /** The number of containers that lost their LXCFS. Null if LXCFS is not running at all. */
   | { readonly code: 'lxcfs-ended'; readonly containers: number | null }
 );
 
-export type EndSays = OfCluster | OfMember;
+export type UnmetCheckParams = UnmetClusterCheck | UnmetMemberCheck;
 
-/** Instances of one member: the first names, and how many there are. */
-export interface StartedOn {
+/** The instances started on one member: the first few names and the total count. */
+export interface StartedInstances {
   readonly member: MemberName;
   readonly names: readonly string[];
   readonly all: number;

@@ -1,13 +1,12 @@
-/** What a timeline entry says, stored and hashed with it. */
-import type { IncidentSays } from './incident.ts';
-import type { RunSays } from './run.ts';
+import type { IncidentEvent } from './incident.ts';
+import type { RunEvent } from './run.ts';
 
-/** Of the watch; its finding and members stand beside it. */
-export interface WatchSays {
-  /** `offer`: a warning that an upgrade answers. */
+/** The payload of a monitoring entry. The finding and its members are separate fields of the timeline entry. */
+export interface WatchEvent {
+  /** `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. */
   readonly code: 'trouble' | 'warning' | 'offer' | 'over';
-  /** The command that the entry's text ends with. */
+  /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
 }
 
-export type EntrySays = RunSays | IncidentSays | WatchSays;
+export type EntryPayload = RunEvent | IncidentEvent | WatchEvent;

@@ -1,36 +1,41 @@
-/** What a line of evidence shows, as values. Text of a member stands in `text` and is hostile. `src/messages/evidence.ts` makes the lines. */
+/**
+ * Message params for the evidence of a finding. `text` fields contain untrusted member output. The messages are in
+ * `src/messages`.
+ */
 import type { MemberName } from '../common/ids.ts';
-import type { FailedPart, MarkerFacts, Reach } from '../observation/observation.ts';
+import type { FailedPart, LockFacts, Reachability } from '../observation/observation.ts';
 
-/** Where a number of API extensions comes from. */
+/** The source of an API extension count. */
 type CountSource = 'binary' | 'api' | 'peer' | 'table';
 
-interface Counted {
+interface SourcedCount {
   readonly extensions: number;
   readonly source: CountSource;
 }
 
-interface FromMembers {
-  /** As it was said: a log line, an error, a change of snapd. */
+interface MemberOutputEvidence {
+  /** Verbatim text: a log line, an error or a snapd change. */
   quote: { readonly text: string };
   answered: unknown;
-  refused: { readonly kind: Exclude<Reach['kind'], 'answered'>; readonly text: string };
+  refused: { readonly kind: Exclude<Reachability['kind'], 'answered'>; readonly text: string };
   part: FailedPart;
 }
 
-interface OfBuilds {
+interface BuildEvidence {
   build: {
     readonly version: string | null;
     readonly revision: string | null;
-    readonly installed: (Counted & { readonly schema: number | null; readonly others: readonly Counted[] }) | null;
+    readonly installed:
+      | (SourcedCount & { readonly schema: number | null; readonly others: readonly SourcedCount[] })
+      | null;
   };
   'running-build': { readonly extensions: number; readonly exe: string | null };
   'running-version': { readonly extensions: number; readonly version: string | null };
   bump: { readonly count: number };
 }
 
-interface OfDatabases {
-  /** `dumpOf`: the member on whose disk it was read, where nobody could be asked. */
+interface DatabaseEvidence {
+  /** `dumpOf`: the member whose dump on disk supplied the row, if no live read was possible. */
   row: {
     readonly name: string;
     readonly schema: number;
@@ -38,10 +43,10 @@ interface OfDatabases {
     readonly state: string;
     readonly dumpOf: MemberName | null;
   };
-  /** The row of a member, and that which has its address. */
+  /** A member's own row, and the row that contains the member's address. */
   'row-addresses': { readonly rows: readonly { readonly name: string; readonly address: string }[] };
   'database-schema': { readonly schema: number };
-  /** `thresholdS`: where it is held against one. */
+  /** `thresholdS`: the offline threshold, if the heartbeat age was compared with it. */
   heartbeat: {
     readonly of: MemberName;
     readonly agoS: number;
@@ -57,7 +62,7 @@ interface OfDatabases {
   healing: { readonly thresholdS: number };
 }
 
-interface OfHosts {
+interface HostEvidence {
   'configured-host': { readonly host: string; readonly port: number };
   unit: {
     readonly active: string | null;
@@ -70,21 +75,21 @@ interface OfHosts {
   };
   orphan: { readonly active: string; readonly pid: number; readonly exe: string | null };
   'stopped-voter': { readonly active: string | null };
-  /** Above 0 where the member is ahead. */
+  /** Positive if the member's clock is ahead. */
   clock: { readonly offsetMs: number };
   disk: { readonly databaseBytes: number; readonly freeBytes: number; readonly neededBytes: number };
   'no-lxcfs': { readonly instances: number };
-  marker: { readonly marker: Extract<MarkerFacts, { readonly kind: 'held' }> };
+  marker: { readonly marker: Extract<LockFacts, { readonly kind: 'held' }> };
   'no-marker': unknown;
   'patch-file': { readonly text: string };
   file: { readonly name: string };
   'lxd-debug': { readonly exe: string | null };
 }
 
-interface OfSnaps {
+interface SnapEvidence {
   'no-lxd': unknown;
   'not-the-snap': unknown;
-  /** `held`: null where that is not what it is about. */
+  /** The channel that a member tracks, and whether its refreshes are held. */
   tracking: { readonly channel: string | null; readonly held: boolean };
   'not-held': { readonly channel: string | null };
   'held-until': { readonly until: number };
@@ -92,7 +97,7 @@ interface OfSnaps {
   broken: { readonly text: string | null };
   change: { readonly id: string; readonly status: string; readonly text: string };
   offered: { readonly version: string; readonly revision: string; readonly channel: string };
-  /** A member that the offer is for. */
+  /** The installed snap on a member for which an update is available. */
   installed: {
     readonly version: string;
     readonly revision: string;
@@ -101,8 +106,13 @@ interface OfSnaps {
   };
 }
 
-export interface Shows extends FromMembers, OfBuilds, OfDatabases, OfHosts, OfSnaps {}
+export interface EvidenceParamsByKind
+  extends MemberOutputEvidence,
+    BuildEvidence,
+    DatabaseEvidence,
+    HostEvidence,
+    SnapEvidence {}
 
-export type EvidenceSays<K extends keyof Shows = keyof Shows> = {
-  readonly [P in K]: { readonly shows: P } & Shows[P];
+export type EvidenceParams<K extends keyof EvidenceParamsByKind = keyof EvidenceParamsByKind> = {
+  readonly [P in K]: { readonly shows: P } & EvidenceParamsByKind[P];
 }[K];

@@ -1,20 +1,19 @@
-/** What findings about the hosts under LXD say. */
 import type { MemberName } from '../common/ids.ts';
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-export interface HostSays {
+export interface HostFindingParams {
   'clock-skew':
     | {
-        /** Clocks that are off against those of the other members, or against the machine that asks. */
+        /** Whether the clocks are skewed relative to the other members (`members`) or to Lockstep's host (`here`). */
         readonly of: 'members' | 'here';
         readonly offsets: readonly { readonly member: MemberName; readonly offsetMs: number }[];
       }
     | { readonly of: 'logged' };
   'disk-low': {
     readonly free: readonly { readonly member: MemberName; readonly bytes: number }[];
-    /** So many times the size of the database must be free. */
+    /** The required free space as a multiple of the database size. */
     readonly factor: number;
   };
-  'lxcfs-dead': Nothing;
+  'lxcfs-dead': NoParams;
   'healing-on': { readonly thresholdS: number };
 }

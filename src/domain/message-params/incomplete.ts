@@ -1,14 +1,13 @@
-/** What findings about unread facts say. */
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-/** Facts that the rest can't be judged without. */
-export type Part = 'snap' | 'service' | 'database';
+/** The parts of a probe that a diagnosis cannot do without. */
+export type EssentialPart = 'snap' | 'service' | 'database';
 
-export interface IncompleteSays {
-  'probe-incomplete': /** `nobody`: no member is configured. `behind`: it fails on its version, and the others' are unread. `daemon`: what it does is unclear. */
+export interface IncompleteProbeParams {
+  'probe-incomplete': /** `nobody`: no member is configured. `behind`: the member fails its version check, and the other members' versions are unknown. `daemon`: the daemon's state is unclear. */
     | { readonly of: 'nobody' | 'garbled' | 'busy' | 'tables-differ' | 'behind' | 'daemon' }
-    | { readonly of: 'parts'; readonly parts: readonly Part[] }
-    /** The table of members, of which there may be a copy on disk. */
+    | { readonly of: 'parts'; readonly parts: readonly EssentialPart[] }
+    /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
     | { readonly of: 'table'; readonly hasCopy: boolean };
-  'unknown-version': Nothing;
+  'unknown-version': NoParams;
 }

@@ -1,35 +1,40 @@
 /**
- * What findings say, as values: numbers, checked names and enums, by the kind of finding. Sentences are made of them in `src/messages`.
- * Text of a member stands in a field of its own that says so.
+ * Message params for each finding kind: numbers, validated names and enums, from which `src/messages` builds the text.
+ * Untrusted member output is kept in separate fields that are documented as such. The params of version and schema
+ * findings are in `version-findings.ts`.
  */
 import type { MemberName } from '../common/ids.ts';
-import type { DaemonSays } from './daemon.ts';
-import type { DatabaseSays } from './database.ts';
-import type { HostSays } from './host.ts';
-import type { IncompleteSays } from './incomplete.ts';
-import type { LeftoverSays } from './leftovers.ts';
-import type { MembershipSays } from './membership.ts';
-import type { OfferSays } from './offer.ts';
-import type { ReachSays } from './reach.ts';
-import type { SchemaSays } from './schema.ts';
-import type { SnapSays } from './snap.ts';
-import type { VersionSays } from './versions.ts';
+import type { DaemonFindingParams } from './daemon.ts';
+import type { DatabaseFindingParams } from './database.ts';
+import type { HostFindingParams } from './host.ts';
+import type { IncompleteProbeParams } from './incomplete.ts';
+import type { LeftoverFindingParams } from './leftovers.ts';
+import type { MembershipFindingParams } from './membership.ts';
+import type { UpdateFindingParams } from './offer.ts';
+import type { ConnectivityFindingParams } from './reach.ts';
+import type { SchemaFindingParams } from './schema.ts';
+import type { SnapFindingParams } from './snap.ts';
+import type { VersionFindingParams } from './versions.ts';
 
-type Says = VersionSays &
-  SchemaSays &
-  DatabaseSays &
-  DaemonSays &
-  ReachSays &
-  MembershipSays &
-  LeftoverSays &
-  SnapSays &
-  HostSays &
-  IncompleteSays &
-  OfferSays;
+type FindingParamsByKind = VersionFindingParams &
+  SchemaFindingParams &
+  DatabaseFindingParams &
+  DaemonFindingParams &
+  ConnectivityFindingParams &
+  MembershipFindingParams &
+  LeftoverFindingParams &
+  SnapFindingParams &
+  HostFindingParams &
+  IncompleteProbeParams &
+  UpdateFindingParams;
 
-type ToldKind = keyof Says;
+type FindingDataKind = keyof FindingParamsByKind;
 
-/** A finding as far as its words go. */
-export type Told<K extends ToldKind = ToldKind> = {
-  readonly [P in K]: { readonly kind: P; readonly members: readonly MemberName[]; readonly says: Says[P] };
+/** The part of a finding that its messages are built from. `says` holds the message params. */
+export type FindingData<K extends FindingDataKind = FindingDataKind> = {
+  readonly [P in K]: {
+    readonly kind: P;
+    readonly members: readonly MemberName[];
+    readonly says: FindingParamsByKind[P];
+  };
 }[K];

@@ -1,21 +1,20 @@
-/** What findings about things that somebody left on a member say. */
 import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { MarkerFacts } from '../observation/observation.ts';
-import type { Nothing } from './nothing.ts';
+import type { LockFacts } from '../observation/observation.ts';
+import type { NoParams } from './nothing.ts';
 
-export interface LeftoverSays {
-  'patch-left-over': Nothing;
+export interface LeftoverFindingParams {
+  'patch-left-over': NoParams;
   'recovery-tarball': {
-    /** Where `lxd cluster edit` was run. */
+    /** The members on which `lxd cluster edit` was run. */
     readonly edited: readonly MemberName[];
-    /** LXD runs nowhere. */
+    /** Whether LXD is stopped on all reachable members. */
     readonly isIdle: boolean;
   };
-  'lxd-debug': Nothing;
-  'extension-bump-env': Nothing;
+  'lxd-debug': NoParams;
+  'extension-bump-env': NoParams;
   'held-elsewhere': {
     readonly cluster: ClusterName;
-    readonly markers: readonly Extract<MarkerFacts, { readonly kind: 'held' }>[];
+    readonly markers: readonly Extract<LockFacts, { readonly kind: 'held' }>[];
   };
-  'marker-unreadable': Nothing;
+  'marker-unreadable': NoParams;
 }

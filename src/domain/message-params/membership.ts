@@ -1,9 +1,8 @@
-/** What findings about membership say: who belongs to the cluster, and who is who. */
 import type { MemberName } from '../common/ids.ts';
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-/** One thing in which configuration, table and hosts do not fit. */
-export type Misfit =
+/** A mismatch between the configuration, the nodes table and the hosts. */
+export type InventoryMismatch =
   | {
       readonly of:
         | 'same-host'
@@ -17,26 +16,26 @@ export type Misfit =
     }
   | { readonly of: 'unknown-rows'; readonly rows: number };
 
-export interface MembershipSays {
-  'lxd-missing': Nothing;
-  'not-a-snap': Nothing;
+export interface MembershipFindingParams {
+  'lxd-missing': NoParams;
+  'not-a-snap': NoParams;
   'not-clustered':
     | { readonly of: 'alone' }
-    /** The cluster still has its row: LXD was installed again there. */
+    /** LXD was reinstalled on the member, and the cluster still has its row. */
     | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
-  /** Those of them that do not serve. */
+  /** `stuck`: the evacuated members that are offline. */
   'member-evacuated': { readonly stuck: readonly MemberName[] };
-  'member-pending': Nothing;
-  'inventory-mismatch': { readonly misfits: readonly Misfit[]; readonly isOldCopy: boolean };
-  'own-row-missing': Nothing;
+  'member-pending': NoParams;
+  'inventory-mismatch': { readonly misfits: readonly InventoryMismatch[]; readonly isOldCopy: boolean };
+  'own-row-missing': NoParams;
   'raft-node-left-over': { readonly addresses: readonly string[]; readonly hasVote: boolean };
-  /** What their daemons still call themselves. */
+  /** `oldNames`: the names that the daemons still use. */
   'name-outdated': { readonly oldNames: readonly string[] };
   'dead-row-blocks': {
     readonly recorded: readonly number[];
     readonly extensions: number;
     readonly held: readonly MemberName[];
-    /** Who meets that row fails; else it waits. */
+    /** Whether members that are blocked by the row fail to start, rather than wait. */
     readonly isFatal: boolean;
     readonly mayBeGivenUp: boolean;
   };

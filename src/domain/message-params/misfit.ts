@@ -1,8 +1,8 @@
-/** Why the remaining steps of a partly executed plan do not fit the cluster. `src/messages/changed.ts` has the sentences. */
+/** Why the remaining steps of a partially executed plan no longer match the cluster. */
 import type { MemberName } from '../common/ids.ts';
 import type { ChangedFact } from '../plan/plan-facts.ts';
 
-export type MisfitSays =
+export type StepMismatchParams =
   | ({ readonly of: 'fact' } & ChangedFact)
   | { readonly of: 'unreachable' | 'unknown-build'; readonly member: MemberName }
   | { readonly of: 'revision'; readonly member: MemberName; readonly expected: string; readonly found: string }

@@ -1,35 +1,41 @@
-/** Why a move to another LXD is safe, is not, or can't be judged; and what is good to know of it. */
+/**
+ * Message params for the `check` command: why a version change is safe, unsafe or cannot be assessed, plus
+ * informational notes.
+ */
 import type { Finding } from '../finding/finding.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 
-/** Numbers of API extensions: of the LXD that is asked about, and the highest that the database records. */
-interface Counts {
+/** The target's API extension count, and the highest count recorded in the cluster database. */
+interface CountComparison {
   readonly extensions: number;
   readonly recorded: number;
 }
 
-/** A schema that is there, and the highest that the LXD knows which is asked about. */
-interface Schemas {
+/** The database's current schema version (`present`), and the newest version that the target supports (`known`). */
+interface SchemaComparison {
   readonly present: number;
   readonly known: number;
 }
 
-export type CheckReason =
-  /** The question names nothing whose numbers are known. */
+export type VersionCheckReason =
+  /** The target could not be resolved to an API extension count and a schema version. */
   | { readonly of: 'no-version' | 'unlisted' | 'no-binary' | 'several-binaries' | 'several-architectures' }
   | { readonly of: 'other-count'; readonly version: string; readonly extensions: number; readonly usual: number }
   | { readonly of: 'not-downloaded' | 'schema-unread' | 'no-record' | 'track-unknown' | 'old-copy' }
-  | ({ readonly of: 'schema-older' | 'local-schema-older' } & Schemas)
-  | ({ readonly of: 'inconsistent'; readonly schema: number } & Counts)
-  | ({ readonly of: 'upgrade' | 'lower-waits' | 'lower-fails' | 'lower-unclear' } & Counts)
+  | ({ readonly of: 'schema-older' | 'local-schema-older' } & SchemaComparison)
+  | ({ readonly of: 'inconsistent'; readonly schema: number } & CountComparison)
+  | ({ readonly of: 'upgrade' | 'lower-waits' | 'lower-fails' | 'lower-unclear' } & CountComparison)
   | { readonly of: 'same-count'; readonly extensions: number }
-  /** LXD has the other members follow, to the head of these channels: the members' own text. */
+  /**
+   * LXD will make the other members refresh to the head of these channels. The channel names are untrusted member
+   * output.
+   */
   | { readonly of: 'others-follow'; readonly channels: readonly string[] }
-  /** API extensions that clients lose; their names where they are known. */
+  /** The API extensions that clients would lose, with their names if known. */
   | { readonly of: 'loss'; readonly count: number; readonly names: readonly string[] }
-  /** A run that moves all members down together; `to` is a user's text. */
+  /** Suggests a run that downgrades all members together. `to` is user input. */
   | { readonly of: 'planned-downgrade'; readonly cluster: ClusterName; readonly to: string }
-  /** A published release whose counts are not known; `to` is a user's text. */
+  /** A published release whose API extension count is unknown. `to` is user input. */
   | { readonly of: 'unmeasured'; readonly cluster: ClusterName; readonly to: string }
   | { readonly of: 'same-track'; readonly series: string; readonly isDown: boolean }
   | { readonly of: 'no-lts'; readonly series: string }

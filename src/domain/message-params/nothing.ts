@@ -1,2 +1,2 @@
-/** Of a finding whose words need no more than its members. */
-export type Nothing = Readonly<Record<string, never>>;
+/** Params of a finding whose messages need only its member list. */
+export type NoParams = Readonly<Record<string, never>>;

@@ -1,27 +1,31 @@
-/** What the warning of another LXD in the channel says. */
 import type { MemberName } from '../common/ids.ts';
-import type { Build } from './versions.ts';
+import type { InstalledBuild } from './versions.ts';
 
-/** How its numbers stand to those of the members. `unread`: to those of some member that could not be read. */
-export type Direction = 'same' | 'more' | 'fewer' | 'newer-schema' | 'older-schema' | 'unread' | 'unknown';
+/**
+ * How an available update's API extension count and schema version compare with those of the members. `unread`: a
+ * member's values could not be read. `unknown`: the update's values are unknown.
+ */
+export type UpdateDirection = 'same' | 'more' | 'fewer' | 'newer-schema' | 'older-schema' | 'unread' | 'unknown';
 
-export interface OfferSays {
+export interface UpdateFindingParams {
   'newer-in-channel': {
-    /** Null when its name is not made of what channels are made of. */
+    /** Null if the name contains characters that are not valid in a channel name. */
     readonly channel: string | null;
     readonly release: string | null;
     readonly revision: string;
-    /** Null when nothing is known of its numbers. */
+    /** Null if the update's API extension count is unknown. */
     readonly counted: {
       readonly extensions: number;
       readonly hasFix: boolean | null;
-      /** The release whose numbers these are, where no member has the build to read them from. */
+      /** The release from which these values were taken, if no member has the binary to measure. */
       readonly assumedOf: string | null;
     } | null;
-    readonly direction: Direction;
-    /** Whether it would raise the schema of the database, which is for good; null when that is not known. */
+    readonly direction: UpdateDirection;
+    /** Whether the update would upgrade the database schema, which is irreversible. Null if unknown. */
     readonly raisesSchema: boolean | null;
-    /** Members that don't have it yet, each with what it has, and whether its refreshes are held. */
-    readonly behind: readonly { readonly member: MemberName; readonly has: Build; readonly isHeld: boolean }[];
+    /**
+     * The members that do not have the update yet, each with its installed build and whether its refreshes are held.
+     */
+    readonly behind: readonly { readonly member: MemberName; readonly has: InstalledBuild; readonly isHeld: boolean }[];
   };
 }

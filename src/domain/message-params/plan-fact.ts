@@ -1,10 +1,9 @@
-/** One fact that a plan rests on, as it is stored with the plan. `src/messages/plans/facts.ts` has the words. */
 interface FactValues {
-  /** `10.0.0.2:22` */
+  /** For example `10.0.0.2:22`. */
   address: string;
   build: { readonly version: string; readonly revision: string | null };
   architecture: string;
-  /** How many, and the mark of their names. */
+  /** The API extension count. `extension-names` is a hash of the extension names. */
   extensions: number;
   'extension-names': string;
   schema: number;
@@ -12,15 +11,15 @@ interface FactValues {
   channel: string;
   /** Whether refreshes are held. */
   held: boolean;
-  /** The mark of its text; null where there is none. */
+  /** `mark` is a hash of the patch file's content, or null if there is no patch file. */
   'patch-file': { readonly mark: string | null };
   'local-patch-file': boolean;
   'recovery-tarball': boolean;
   'lxd-debug': boolean;
-  /** What the snap's stop script can do. */
+  /** Whether the snap's stop script handles the `crashed` state. */
   'stop-ends-crashed': boolean;
   'database-schema': number;
-  /** Names, in their order. */
+  /** The member names in the nodes table, in order. */
   rows: readonly string[];
   row: {
     readonly id: number;
@@ -29,11 +28,14 @@ interface FactValues {
     readonly apiExtensions: number;
     readonly state: string;
   };
-  /** `cluster.healing_threshold` in s; 0 where it is off. */
+  /** `cluster.healing_threshold` in seconds. 0 means that healing is off. */
   healing: number;
 }
 
-/** `about`: a member's name; empty for what is one for the cluster. */
+/**
+ * A fact that a plan depends on, as stored with the plan. `of` is the kind of fact and `is` its value. `about` is a
+ * member name, or empty for a cluster-wide fact.
+ */
 export type PlanFact<K extends keyof FactValues = keyof FactValues> = {
   readonly [P in K]: { readonly of: P; readonly about: string; readonly is: FactValues[P] };
 }[K];

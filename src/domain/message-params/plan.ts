@@ -1,22 +1,26 @@
 /**
- * What a person has to know of a plan before approving it, as it is stored with the run: a code keeps its meaning, and its fields only
- * grow. `src/messages/plans` makes the sentences. Finished text stands there in plans from before.
+ * Message params for what an approver needs to know about a plan, and the facts that the plan depends on. They are
+ * stored with the run, so a code must keep its meaning and fields may only be added. `src/messages` builds the text.
+ * Plans from older Lockstep versions contain finished text instead.
  */
 import type { MemberName } from '../common/ids.ts';
 
 type Members = readonly MemberName[];
 
-/** An LXD by its version; by its number of API extensions where no version is known. */
-export interface Build {
+/** An LXD build, identified by its version or, if that is unknown, by its API extension count. */
+export interface PlanBuild {
   readonly version: string | null;
   readonly extensions: number;
 }
 
-/** Whose API is down, and about how long. */
-export type OutageSays =
-  /** Only a patch file goes. */
+/** The API downtime that a plan causes: which members are affected, and for roughly how long. */
+export type DowntimeParams =
+  /** No downtime: the plan only removes a patch file. */
   | { readonly code: 'none' }
-  /** Down already; back soon after the patch `on` these members. Plans up to 0.1.1 name a single one, `by`. */
+  /**
+   * The API is already down, and returns soon after the patch is applied on the members in `on`. Plans from Lockstep
+   * 0.1.1 and earlier name a single member in `by`.
+   */
   | { readonly code: 'patched'; readonly down: Members; readonly on?: Members; readonly by?: MemberName }
   | { readonly code: 'without-dead'; readonly down: Members; readonly dead: MemberName }
   | { readonly code: 'restarted'; readonly serving: Members; readonly all: Members }
@@ -24,39 +28,50 @@ export type OutageSays =
   | {
       readonly code: 'moved';
       readonly members: Members;
-      readonly to: Build;
-      /** A patch follows, and all are back after that. */
+      readonly to: PlanBuild;
+      /** Whether a database patch follows the version change. All members are then back online after the patch. */
       readonly isPatched: boolean;
       readonly serving: Members;
     }
-  /** `order`: the batches. Plans up to 0.1.1 have neither it nor `downtime`: one member first, then all others at once. */
+  /**
+   * `order` lists the upgrade batches. Plans from Lockstep 0.1.1 and earlier have neither `order` nor `downtime`: they
+   * upgrade one member first, then all others at once.
+   */
   | {
       readonly code: 'upgraded';
       readonly members: Members;
-      readonly to: Build;
+      readonly to: PlanBuild;
       readonly order?: readonly Members[];
-      readonly downtime?: Downtime;
+      readonly downtime?: DowntimeCause;
     };
 
 /**
- * Why no member answers during an upgrade. `restart`: all members move, and the last one restarts. `partial`: the same where some have the
- * new LXD already. `patch`: all crash-loop until the rows are patched. `none`: some member serves throughout.
+ * Why the API is unavailable during an upgrade:
+ * - `restart`: all members are upgraded, and the last one restarts.
+ * - `partial`: like `restart`, but some members already have the new LXD.
+ * - `patch`: all members crash-loop until the nodes table is patched.
+ * - `none`: at least one member stays online throughout.
  */
-export type Downtime = 'none' | 'restart' | 'partial' | 'patch';
+export type DowntimeCause = 'none' | 'restart' | 'partial' | 'patch';
 
-/** Per member how many run; null where they could not be counted. */
-type Running = readonly { readonly member: MemberName; readonly count: number | null }[];
+/** The number of running instances on each member. `count` is null if unknown. */
+type RunningInstanceCounts = readonly { readonly member: MemberName; readonly count: number | null }[];
 
-export type InstancesSays =
+export type InstanceImpactParams =
   | { readonly code: 'none' }
-  /** `dead`: what runs on the member that is given up is not known. */
-  | { readonly code: 'untouched'; readonly running: Running; readonly dead: MemberName | null }
-  | { readonly code: 'kept'; readonly running: Running }
-  | { readonly code: 'shut-down'; readonly running: Running; readonly stopped: number; readonly on: Members };
+  /** `dead`: the excluded dead member, whose instances are unknown. */
+  | { readonly code: 'untouched'; readonly running: RunningInstanceCounts; readonly dead: MemberName | null }
+  | { readonly code: 'kept'; readonly running: RunningInstanceCounts }
+  | {
+      readonly code: 'shut-down';
+      readonly running: RunningInstanceCounts;
+      readonly stopped: number;
+      readonly on: Members;
+    };
 
-/** What can't be undone. */
-export type LastingSays =
-  /** Names out of the nodes table, and numbers of API extensions. */
+/** An irreversible effect of a plan. */
+export type IrreversibleParams =
+  /** `rows` holds member names from the nodes table. `from` and `to` are API extension counts. */
   | { readonly code: 'rows'; readonly rows: readonly string[]; readonly from: readonly number[]; readonly to: number }
   | { readonly code: 'moved-rows'; readonly rows: readonly string[]; readonly to: number }
   | {
@@ -64,42 +79,48 @@ export type LastingSays =
       readonly rows: readonly { readonly member: MemberName; readonly from: number; readonly to: number }[];
     }
   | { readonly code: 'dead-row'; readonly member: MemberName; readonly from: number; readonly to: number }
-  /** What has to become of the member that is given up. */
+  /** The excluded dead member needs a manual follow-up. */
   | { readonly code: 'follow-up' }
-  /** Data changes of the higher LXD. */
-  | { readonly code: 'data'; readonly to: Build }
+  /** A downgrade does not undo data changes made by the newer LXD. */
+  | { readonly code: 'data'; readonly to: PlanBuild }
   | { readonly code: 'schema'; readonly schema: number }
-  /** The new LXD lacks a feature that the cluster uses. `uses`: instances and profiles; null where unknown. */
+  /**
+   * The new LXD removes a feature that the cluster uses. `uses` is the number of affected instances and profiles, or
+   * null if unknown.
+   */
   | { readonly code: 'healing-removed' }
   | { readonly code: 'nvidia-removed'; readonly uses: number | null }
   | { readonly code: 'extensions-removed'; readonly names: readonly string[] }
-  /** Of each member's own database, from its first start on. */
+  /** Each member's local database is upgraded to this schema version when the new LXD first starts. */
   | { readonly code: 'local-schema'; readonly schema: number };
 
-/** How it is undone otherwise. */
-export type RollbackSays =
-  /** The same patch can be drafted again. */
+/** How a plan can be rolled back. */
+export type RollbackParams =
+  /** The same patch can be planned again. */
   | { readonly code: 'draft-again' }
-  /** Null: no revision is known that every member still keeps. */
+  /**
+   * Refresh all members to the newer revision again. `revision` is null if no revision is known to be retained on every
+   * member.
+   */
   | { readonly code: 'forward'; readonly revision: string | null; readonly isDevmode: boolean }
   | { readonly code: 'dead-row'; readonly dead: MemberName }
   | { readonly code: 'live' }
-  /** Nobody goes lower. */
+  /** The plan downgrades no member, so rolling it back requires a planned downgrade. */
   | { readonly code: 'higher' }
   | {
       readonly code: 'back-up';
       readonly isPatched: boolean;
       readonly before: readonly { readonly member: MemberName; readonly revision: string | null }[];
     }
-  /** The present snap's file stays on the member. */
+  /** The file of the current snap is kept on each member. */
   | {
       readonly code: 'old-file';
       readonly isSchemaRaised: boolean;
       readonly before: readonly { readonly member: MemberName; readonly revision: string | null }[];
     };
 
-export type WarningSays =
-  /** What LXD starts by itself, as the plan has it. */
+export type PlanWarningParams =
+  /** Warns about the instances that LXD will start automatically. The plan lists them. */
   | { readonly code: 'starts' }
   | { readonly code: 'unheld'; readonly members: Members }
   | {
@@ -111,17 +132,17 @@ export type WarningSays =
         | 'still-mixed'
         | 'store-closed';
     }
-  /** `cluster.healing_threshold` goes to 0 first, or by the patch. */
+  /** `cluster.healing_threshold` is set to 0, either as the first step (`isFirst`) or as part of the patch. */
   | { readonly code: 'healing'; readonly thresholdS: number; readonly isFirst: boolean }
   | { readonly code: 'maybe-alive' | 'healed-elsewhere'; readonly dead: MemberName }
   | { readonly code: 'stay-stopped' | 'change-hangs' | 'hold-stays'; readonly members: Members }
   | { readonly code: 'kernel-old'; readonly members: Members; readonly wanted: string }
   | { readonly code: 'microcloud'; readonly snaps: readonly string[] }
-  /** `until`: ms UTC. */
+  /** `until` is in epoch ms. */
   | { readonly code: 'hold-ends'; readonly members: Members; readonly until: number }
-  /** Number of snapd's change. */
+  /** `change` is the snapd change id. */
   | { readonly code: 'refresh-failed'; readonly member: MemberName; readonly change: string }
-  /** Channels, as the members follow them. */
+  /** The member tracks `channel` instead of `wanted`. */
   | {
       readonly code: 'other-channel';
       readonly member: MemberName;
@@ -130,13 +151,16 @@ export type WarningSays =
     }
   | { readonly code: 'may-refresh'; readonly channel: string | null; readonly version: string | null };
 
-/** What has to become of a member that was given up. */
-export type FollowUpSays =
+/** The follow-up that is required for an excluded dead member. */
+export type FollowUpParams =
   | { readonly code: 'not-looked-at' }
   | {
       readonly code: 'remove-or-match';
       readonly living: Members;
       readonly version: string;
-      /** Number of API extensions that it records again when it returns as it is; null where it fails instead. */
+      /**
+       * The API extension count that the member would record again if it returned unchanged. Null if it would fail to
+       * start instead.
+       */
       readonly records: number | null;
     };

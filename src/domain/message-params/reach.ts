@@ -1,15 +1,16 @@
-/** What findings about members that did not answer say. */
 import type { MemberName } from '../common/ids.ts';
-import type { Reach } from '../observation/observation.ts';
-import type { Nothing } from './nothing.ts';
+import type { Reachability } from '../observation/observation.ts';
+import type { NoParams } from './nothing.ts';
 
-export interface ReachSays {
+export interface ConnectivityFindingParams {
   'member-unreachable': {
     readonly isEverybody: boolean;
-    /** When the cluster itself last heard of them, in s before the look; `isLost`: it takes that member for offline. */
+    /**
+     * Each member's last heartbeat, in seconds before the probe. `isLost`: the cluster considers the member offline.
+     */
     readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
   };
-  'auth-failed': Nothing;
-  'sudo-refused': Nothing;
-  'host-key-changed': { readonly reason: Extract<Reach, { readonly kind: 'host-key-refused' }>['reason'] };
+  'auth-failed': NoParams;
+  'sudo-refused': NoParams;
+  'host-key-changed': { readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'] };
 }

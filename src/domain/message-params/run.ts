@@ -1,28 +1,29 @@
 /**
- * What is told of a run: why it stands where it does, and what its timeline entries say. A list of these is read in its order, one after
- * the other. Stored with runs and entries, so a code keeps its meaning and its fields only grow; `src/messages/runs/run.ts` makes sentences.
+ * Event payloads for runs, incidents and monitoring. They explain a run's state and form the content of timeline
+ * entries. A list of payloads is rendered in order by `src/messages`. Payloads are stored with runs and hashed with
+ * timeline entries, so a code must keep its meaning and fields may only be added.
  */
 import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Strategy } from '../strategies/index.ts';
-import type { CountSays } from './access.ts';
-import type { ChangedSays } from './changed.ts';
-import type { EndSays, StartedOn } from './end.ts';
-import type { MisfitSays } from './misfit.ts';
-import type { StepSays } from './step.ts';
-import type { WayCommand } from '../finding/remediation.ts';
+import type { ApprovalCountParams } from './access.ts';
+import type { PlanChangeParams } from './changed.ts';
+import type { UnmetCheckParams, StartedInstances } from './end.ts';
+import type { StepMismatchParams } from './misfit.ts';
+import type { StepNote } from './step.ts';
+import type { NextCommand } from '../finding/remediation.ts';
 
-/** Its code says it all. */
-type Alone = unknown;
+/** An event that has no fields besides its code. */
+type NoFields = unknown;
 
 interface StepKey {
   readonly id: string;
   readonly member: MemberName;
 }
 
-/** What happens to it, before what explains that. */
-interface Events {
+/** What happened to the run. These payloads come first in a list, before the reasons. */
+interface LifecycleEvents {
   about: { readonly run: RunId };
   stands: {
     readonly run: RunId;
@@ -39,41 +40,43 @@ interface Events {
   ended: { readonly run: RunId; readonly as: 'succeeded' | 'accepted'; readonly seconds: number };
   approved: {
     readonly run: RunId;
-    /** The beginning of what was approved. */
+    /** A prefix of the approved plan's digest. */
     readonly digest: string;
-    /** A person's reason for breaking the glass; null where nothing was broken. */
+    /** The approver's reason for a break-glass approval. Null for a normal approval. */
     readonly glass: string | null;
   };
-  /** Another approval of a paused run. `by`: the approver's identity; `glass`: as above. */
+  /** A new approval of a paused run. `by` is the approver's identity. `glass` is the break-glass reason, or null. */
   reapproved: { readonly run: RunId; readonly digest: string; readonly by: string; readonly glass: string | null };
   refused: {
     readonly run: RunId;
     readonly act: 'approve' | 'reject' | 'vouch';
     readonly reasons: readonly RefusalCode[];
   };
-  /** It waits for its moment, ms, which is near. */
+  /** The run's scheduled start at `at` (epoch ms) is near. */
   'starts-soon': { readonly run: RunId; readonly at: number };
   'abort-asked': { readonly run: RunId };
-  /** While nobody worked on it. */
+  /** The run was ended while no worker was executing it. `was` is its previous state. */
   'ended-at-rest': { readonly run: RunId; readonly was: string };
-  /** `why`: the person's words. */
+  /** `why` is the reason that the user gave. */
   rejected: { readonly run: RunId; readonly why: string | null };
   expired: { readonly run: RunId };
-  /** No plan was made. */
-  /** Without a strategy it was a recovery. */
+  /** Planning was refused, and no run was created. If `strategy` is absent, the request was for a recovery. */
   'plan-refused': { readonly reasons: readonly RefusalCode[]; readonly strategy?: Strategy };
   drafted: { readonly run: RunId; readonly strategy: Strategy; readonly digest: string };
-  /** `needs`: so many approvals, or one that breaks the glass. `why`: the requester's words. */
+  /**
+   * `needs` is the number of required approvals, or `glass` for one break-glass approval. `why` is the requester's
+   * reason.
+   */
   'approval-asked': { readonly run: RunId; readonly needs: number | 'glass'; readonly why: string | null };
   'still-waits': { readonly run: RunId; readonly leftMs: number };
-  /** Lockstep was started while something was going on; `run`: the one that was not over. */
+  /** Lockstep started while work was in progress. `run` is the unfinished run, if any. */
   'lockstep-started': {
     readonly version: string;
     readonly run: { readonly id: RunId; readonly state: string } | null;
   };
   starts: { readonly run: RunId; readonly strategy: Strategy; readonly stages: number };
   'taken-up': { readonly run: RunId; readonly open: number };
-  /** No steps: none was open. */
+  /** `steps` is empty if no step was unresolved. */
   resumed: {
     readonly run: RunId;
     readonly by: string;
@@ -81,7 +84,7 @@ interface Events {
     readonly steps: readonly StepKey[];
   };
   'step-sent': StepKey;
-  'step-settled': StepKey & { readonly note: StepSays };
+  'step-settled': StepKey & { readonly note: StepNote };
   'step-vouched': StepKey & { readonly by: string };
   'stage-done': {
     readonly stage: number;
@@ -89,9 +92,9 @@ interface Events {
     readonly title: string;
     readonly members: readonly MemberName[];
   };
-  'patch-again': Alone;
+  'patch-again': NoFields;
   'wait-again': { readonly members: readonly MemberName[] };
-  /** Entries that stand in a file now, and no more in the timeline. `hash` is that of the last of them. */
+  /** These entries were moved from the timeline to an archive file. `hash` is the hash of the last archived entry. */
   archived: {
     readonly first: number;
     readonly last: number;
@@ -99,65 +102,75 @@ interface Events {
     readonly file: string;
     readonly sha256: string;
   };
-  /** `left`: members on which they could not be removed. */
+  /** The backups of these runs were removed. `left` lists the members on which removal failed. */
   pruned: { readonly runs: readonly RunId[]; readonly left: readonly MemberName[] };
 }
 
-/** Of a step without success. */
-type OpenState = 'pending' | 'started' | 'failed' | 'unknown' | 'done';
+/** The state of a step that a run reports as unresolved. */
+type UnresolvedStepState = 'pending' | 'started' | 'failed' | 'unknown' | 'done';
 
-/** Why it does not go on, or ended. */
-interface Reasons {
-  'digest-differs': Alone;
-  /** The plan is not the one for the cluster any more. */
-  changed: { readonly changed: Exclude<ChangedSays, { readonly of: 'refused' }> };
-  /** The remaining steps do not fit the cluster. */
-  misfit: { readonly misfit: MisfitSays };
-  /** A resume was refused; nothing was sent. */
-  'not-resumed': { readonly why: readonly RunSays[] };
-  'needs-approval': Alone;
-  'ready-to-resume': Alone;
-  /** Weaker than `nothing-changed`, for a record that may be incomplete. */
-  'no-change-recorded': Alone;
+/** Why a run is paused or has ended. */
+interface ReasonEvents {
+  'digest-differs': NoFields;
+  /** The plan no longer matches the cluster. */
+  changed: { readonly changed: Exclude<PlanChangeParams, { readonly of: 'refused' }> };
+  /** The remaining steps no longer match the cluster. */
+  misfit: { readonly misfit: StepMismatchParams };
+  /** A resume was refused, and nothing was sent to any member. */
+  'not-resumed': { readonly why: readonly RunEvent[] };
+  'needs-approval': NoFields;
+  'ready-to-resume': NoFields;
+  /** A weaker statement than `nothing-changed`, used if the run's record may be incomplete. */
+  'no-change-recorded': NoFields;
   'other-version': { readonly did: 'drafted' | 'begun'; readonly by: string; readonly now: string };
   'not-configured': { readonly cluster: ClusterName };
-  /** `problem`: of the store, in words; null where it was a fault. `wasRunning`: it had begun. */
+  /**
+   * The run's worker failed. `problem` is the error message from Lockstep's database, or null for an internal error.
+   * `wasRunning`: the run had started.
+   */
   'worker-lost': { readonly problem: string | null; readonly wasRunning: boolean };
-  'approval-expired': Alone;
-  /** It was to start then, ms, and nobody was there to start it. */
+  'approval-expired': NoFields;
+  /** Lockstep was not running at the scheduled start time `at` (epoch ms). */
   'start-missed': { readonly at: number };
-  /** Too few of the approvals that were given count now. */
-  'approvals-lapsed': CountSays;
+  /** Too few of the run's approvals are still valid. */
+  'approvals-lapsed': ApprovalCountParams;
   'outside-window': { readonly cluster: ClusterName; readonly window: ChangeWindow };
   'often-stopped': { readonly times: number };
-  /** Written up to 0.1.1: the members were its own until then, ms. */
+  /** Written by Lockstep 0.1.1 and earlier: the run's lease expired at `until` (epoch ms). */
   'long-down': { readonly until: number };
-  /** A step that the member knows and this data directory does not. */
+  /** The member has artifacts of a step that Lockstep's database has no record of. */
   'unknown-traces': StepKey;
-  /** The data directory may be an earlier copy of itself; the problem in words. */
+  /** Lockstep's data directory may be an outdated copy. `problem` describes the evidence. */
   'earlier-copy': { readonly problem: string };
-  /** The data directory was put back from a copy. */
+  /** Lockstep's data directory was restored from a backup. */
   restored: { readonly was: 'running' | 'approved' | 'paused' | 'awaiting-approval' };
   progress: {
-    /** Titles of stages. */
+    /** The titles of the completed stages. `ahead` holds those of the remaining stages. */
     readonly done: readonly string[];
     readonly ahead: readonly string[];
   };
-  'step-open': StepKey & { readonly title: string; readonly state: OpenState; readonly note: StepSays | null };
-  /** The patch is gone without effect, and the run has no write left. */
+  'step-open': StepKey & {
+    readonly title: string;
+    readonly state: UnresolvedStepState;
+    readonly note: StepNote | null;
+  };
+  /** The patch file disappeared without taking effect, and the run will not write it again. */
   'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
-  'end-missed': Alone;
-  unmet: { readonly unmet: EndSays };
+  'end-missed': NoFields;
+  unmet: { readonly unmet: UnmetCheckParams };
   more: { readonly count: number };
-  /** As described; null where that is not known. */
+  /** `by` is the display name of the user who aborted the run, or null if unknown. */
   aborted: { readonly by: string | null; readonly when: 'before-start' | 'under-way' | 'at-rest' };
   'end-accepted': { readonly by: string };
   undone: { readonly by: RunId };
-  'nothing-changed': Alone;
+  'nothing-changed': NoFields;
 }
 
-/** Who has its members. Names of others are as a marker says them; null where it does not. */
-interface Markers {
+/**
+ * Events about the locks on members. The details of a lock's owner come from the lock file, and are null if it lacks
+ * them.
+ */
+interface LockEvents {
   'held-by': {
     readonly member: MemberName;
     readonly installation: string | null;
@@ -166,93 +179,108 @@ interface Markers {
     readonly until: number | null;
   };
   'no-marker': { readonly member: MemberName };
-  /** The marker's own reason. */
+  /** The member could not be locked. `why` is the reason that the lock script reported. */
   'not-marked': { readonly member: MemberName; readonly why: string };
   silent: { readonly member: MemberName };
   'marker-gone': { readonly members: readonly MemberName[] };
   'marker-left': { readonly run: RunId; readonly members: readonly MemberName[] };
   'taken-over': { readonly members: readonly MemberName[]; readonly wasApproved: boolean };
   'lease-expired': { readonly until: number };
-  'lease-lost': Alone;
+  'lease-lost': NoFields;
   'others-kept-out': { readonly until: number };
 }
 
-/** What it leaves behind. */
-interface Leftovers {
+/** What a run leaves behind on the members. */
+interface LeftoverEvents {
   'patch-gone': { readonly run: RunId; readonly member: MemberName };
-  'patch-unsure': { readonly run: RunId; readonly member: MemberName; readonly why: StepSays };
+  'patch-unsure': { readonly run: RunId; readonly member: MemberName; readonly why: StepNote };
   'refreshes-held': { readonly members: readonly MemberName[]; readonly isSure: boolean };
   'healing-left-off': { readonly thresholdS: number };
-  /** Of an upgrade: who has the new LXD, and the revision of before. */
+  /** A partial upgrade: the members that have and lack the new LXD, and the previous revision. */
   'upgrade-split': {
     readonly cluster: ClusterName;
     readonly have: readonly MemberName[];
     readonly lack: readonly MemberName[];
     readonly revision: string | null;
-    /** What the upgrade was asked for. */
+    /** The requested target of the upgrade. */
     readonly to?: string | null;
     readonly hasEnded?: boolean;
   };
-  /** Members that are not back in their cohort yet, and those whose channel was restored without its branch. */
+  /** Members that are not back in their cohort yet, and members whose channel was restored without its branch. */
   'settings-left': { readonly cohort: readonly MemberName[]; readonly branch: readonly MemberName[] };
-  /** The snap store was left closed on purpose, until its timer opens it. */
+  /** Snap store access was deliberately left blocked until its timer unblocks it. */
   'store-closed': { readonly members: readonly MemberName[] };
-  /** On these the store may be closed still. */
+  /** Snap store access may still be blocked on these members. */
   'upgrade-left': { readonly members: readonly MemberName[] };
 }
 
-/** How the cluster is at its end. Findings are told by the titles that they had then: their own values may change their form. */
-interface Ends {
-  'only-file-gone': Alone;
+/**
+ * The cluster's state at the end of a run. Findings are stored as their rendered titles, because the format of finding
+ * params may change between versions.
+ */
+interface OutcomeEvents {
+  'only-file-gone': NoFields;
   verified: {
     readonly ready: number;
     readonly all: number;
-    /** The member that was given up. */
+    /** The excluded dead member, if any. */
     readonly without: MemberName | null;
     readonly holdsRefreshes: boolean;
   };
   'healing-back': { readonly thresholdS: number };
-  'instances-started': { readonly started: readonly StartedOn[] };
-  'not-in-step': { readonly title: string; readonly next: string; readonly command?: WayCommand };
+  'instances-started': { readonly started: readonly StartedInstances[] };
+  'not-in-step': { readonly title: string; readonly next: string; readonly command?: NextCommand };
   vouched: { readonly by: string; readonly steps: readonly StepKey[] };
   found: {
     readonly findings: readonly { readonly title: string; readonly severity: string }[];
-    /** So many more. */
+    /** The number of further findings that are not listed. */
     readonly more: number;
   };
 }
 
-/** What a person can do next. They come last. */
-interface Ways {
-  /** A verdict on a paused run; null where it is not known whether `done` has anything to be about. */
+/** Next steps for the user. These payloads come last in a list. */
+interface RemediationEvents {
+  /**
+   * The paused run needs an operator decision. `canBeDone` is whether a step can be marked as done, or null if unknown.
+   */
   decide: { readonly run: RunId; readonly canBeDone: boolean | null };
-  /** The paused run waits for an approval. With `isLeaseLost` only new approvals count, and the change window applies. */
+  /**
+   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the change window
+   * applies.
+   */
   'approve-again': {
     readonly run: RunId;
     readonly isLeaseLost: boolean;
-    /** The retry that was refused, and is carried out once the run is approved. */
+    /** The retry that was refused and will be carried out once the run is approved. */
     readonly retry: { readonly by: string; readonly step: string | null; readonly member: MemberName | null } | null;
   };
   'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };
   look: { readonly cluster: ClusterName };
   recover: { readonly cluster: ClusterName };
-  /** As an older Lockstep wrote it. */
+  /** A next step that an older Lockstep version stored as text. */
   'way-text': { readonly text: string };
 }
 
-interface Texts {
-  /** No strategy in what was stored before upgrades. */
+interface TextEvents {
+  /** `strategy` is absent in payloads from versions that did not support upgrades. */
   'draft-again': { readonly cluster: ClusterName; readonly strategy?: Strategy };
-  /** A person's reason for a rejection. */
+  /** The reason that a user gave for a rejection. */
   reason: { readonly text: string };
-  /** Made elsewhere, or by an older Lockstep. */
+  /** Preformatted text, from another module or from an older Lockstep version. */
   text: { readonly text: string };
 }
 
-export interface RunFacts extends Events, Reasons, Markers, Leftovers, Ends, Ways, Texts {}
+export interface RunEventFields
+  extends LifecycleEvents,
+    ReasonEvents,
+    LockEvents,
+    LeftoverEvents,
+    OutcomeEvents,
+    RemediationEvents,
+    TextEvents {}
 
-export type RunSays<Code extends keyof RunFacts = keyof RunFacts> = {
-  readonly [C in Code]: { readonly code: C } & RunFacts[C];
+export type RunEvent<Code extends keyof RunEventFields = keyof RunEventFields> = {
+  readonly [C in Code]: { readonly code: C } & RunEventFields[C];
 }[Code];
 
-export type WayCode = keyof Ways;
+export type RemediationCode = keyof RemediationEvents;

@@ -1,9 +1,8 @@
-/** What findings about database schemas say. */
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-export interface SchemaSays {
-  /** What the database has; null when that is not known for all of them. */
+export interface SchemaFindingParams {
+  /** `schema` is the database's schema version. Null unless all affected members are known to have an older one. */
   'schema-newer': { readonly schema: number | null };
-  'schema-inconsistent': Nothing;
-  'local-schema-newer': Nothing;
+  'schema-inconsistent': NoParams;
+  'local-schema-newer': NoParams;
 }

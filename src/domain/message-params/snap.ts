@@ -1,29 +1,31 @@
-/** What findings about snapd and its changes of LXD say. Changes are named by snapd's own number. */
-import type { Nothing } from './nothing.ts';
+import type { NoParams } from './nothing.ts';
 
-export interface SnapSays {
+export interface SnapFindingParams {
   'refresh-in-progress':
     | {
-        /** snapd has stopped LXD for it. */
+        /** snapd has stopped LXD for the change. `change` is the snapd change id. */
         readonly of: 'halted';
         readonly change: string;
         readonly forMs: number | null;
-        /** As snapd prints it, where the age is not known: the member's own text, one line. */
+        /** The start time as snapd prints it, used if `forMs` is unknown. Untrusted member output. */
         readonly since: string | null;
       }
     | { readonly of: 'stuck'; readonly change: string; readonly forMs: number }
     | { readonly of: 'moving'; readonly isUndoing: boolean };
-  'refresh-blocked-by-lxd': Nothing;
+  'refresh-blocked-by-lxd': NoParams;
   'refresh-failed': { readonly change: string; readonly agoMs: number | null };
-  'reboot-due': Nothing;
-  /** The members' own text, one line. */
+  'reboot-due': NoParams;
+  /** `home` is the channel of the rest of the cluster. Both values are untrusted member output. */
   'channel-differs': { readonly channel: string; readonly home: string };
-  /** `channel`: the member's own text. `track`: that of the installed `release`. */
+  /** `track` is the track of the installed `release`. `channel` is untrusted member output. */
   'channel-mismatch': { readonly channel: string; readonly release: string; readonly track: string };
-  /** `opensAt`: ms UTC; null where no timer of Lockstep reopens it. */
+  /**
+   * Snap store access is blocked. `opensAt` is when Lockstep's timer unblocks it (epoch ms), or null if there is no
+   * timer.
+   */
   'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean };
   'auto-refresh-not-held':
     | { readonly of: 'free'; readonly allServe: boolean }
-    /** Held until this moment, ms UTC. */
+    /** Refreshes are held only until `until` (epoch ms). */
     | { readonly of: 'for-now'; readonly until: number };
 }

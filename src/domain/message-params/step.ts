@@ -1,13 +1,10 @@
-/**
- * What became of a step, as it is stored with its run: a code keeps its meaning, and its fields only grow. `src/messages/runs/step.ts`
- * makes the line of it.
- */
-import type { Reach } from '../observation/observation.ts';
+/** The result of a step. It is stored with the run, so a code must keep its meaning and fields may only be added. */
+import type { Reachability } from '../observation/observation.ts';
 
-export type StepSays =
-  /** The last line that the step's own text printed: how it ended, and values that are the member's own text. */
+export type StepNote =
+  /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
   | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
-  /** It ended without such a line. */
+  /** The script exited without printing a result line. */
   | { readonly code: 'exit'; readonly exit: number }
   | {
       readonly code:
@@ -17,20 +14,26 @@ export type StepSays =
         | 'unreachable'
         | 'login-refused'
         | 'sudo-refused'
-        /** Nobody looked. */
+        /** The step's outcome was not checked. */
         | 'unseen';
     }
   | { readonly code: 'signal'; readonly signal: string }
-  | { readonly code: 'host-key'; readonly reason: Extract<Reach, { readonly kind: 'host-key-refused' }>['reason'] }
-  /** Certainly nothing ran. */
-  | { readonly code: 'not-sent'; readonly why: StepSays }
-  /** A look at the member: what it found, or what came of it instead. */
+  | {
+      readonly code: 'host-key';
+      readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'];
+    }
+  /** The script was not sent, so it certainly did not run. */
+  | { readonly code: 'not-sent'; readonly why: StepNote }
+  /** The result of a postcondition check. `look-exit` means that the check itself exited without a result. */
   | { readonly code: 'look'; readonly found: 'done' | 'not-done' }
   | { readonly code: 'look-exit'; readonly exit: number }
-  /** Its outcome was lost, and a look told it, or did not. */
-  | { readonly code: 'looked' | 'looked-in-vain'; readonly look: StepSays }
+  /**
+   * The step's outcome was lost, and a postcondition check determined it (`looked`) or was inconclusive
+   * (`looked-in-vain`).
+   */
+  | { readonly code: 'looked' | 'looked-in-vain'; readonly look: StepNote }
   | { readonly code: 'attempts'; readonly attempts: number }
-  /** A person's word, as described. */
+  /** The step was manually marked as done. `by` is the user's display name. */
   | { readonly code: 'word'; readonly by: string }
-  /** As an older Lockstep wrote it. */
+  /** A result that an older Lockstep version stored as text. */
   | { readonly code: 'text'; readonly text: string };

@@ -1,31 +1,34 @@
-/** What findings about versions and recorded numbers say. */
+/**
+ * Message params for findings about LXD versions, recorded API extension counts, database schemas and available
+ * updates.
+ */
 import type { MemberName } from '../common/ids.ts';
 
-/** What a member has installed, as far as it is known. */
-export interface Build {
-  /** `5.0.1`; null when the snap's version names no release. */
+/** The LXD build installed on a member, as far as it is known. */
+export interface InstalledBuild {
+  /** For example `5.0.1`. Null if the snap's version string contains no release. */
   readonly release: string | null;
   readonly extensions: number | null;
 }
 
-/** Members that have the same. */
-export interface Group {
+/** Members that have the same build. */
+export interface BuildGroup {
   readonly members: readonly MemberName[];
-  readonly build: Build;
-  /** What their daemons still count, where that is another number; null where it is not. */
+  readonly build: InstalledBuild;
+  /** The API extension count of the running daemons if it differs from the installed build's, otherwise null. */
   readonly running: number | null;
 }
 
-export interface VersionSays {
+export interface VersionFindingParams {
   'stale-counter': {
-    /** What every member runs. */
-    readonly runs: Build;
+    /** The build that all members run. */
+    readonly runs: InstalledBuild;
     readonly extensions: number;
-    /** Higher numbers in the database, in order. */
+    /** The higher API extension counts recorded in the cluster database, in ascending order. */
     readonly recorded: readonly number[];
-    /** Rows that hold them. */
+    /** The number of rows with a higher count. */
     readonly rows: number;
-    /** The log names another cause for the failure of now. */
+    /** Whether the log shows a different cause for the current failure. */
     readonly isBesides: boolean;
   };
   'stale-counter-while-serving': {
@@ -37,74 +40,79 @@ export interface VersionSays {
   'self-healing-version':
     | {
         readonly of: 'all';
-        readonly runs: Build;
+        readonly runs: InstalledBuild;
         readonly recorded: readonly number[];
-        /** Members whose LXD has to be started by hand. */
+        /** Members on which LXD must be started manually. */
         readonly stopped: readonly MemberName[];
-        /** systemd has given one of them up. */
+        /** Whether a stopped member's unit has failed and must be reset first. */
         readonly isReset: boolean;
       }
     | { readonly of: 'some' };
-  /** What every member runs. */
-  'in-step': { readonly runs: Build };
+  /** The cluster is healthy. `runs` is the build that all members run. */
+  'in-step': { readonly runs: InstalledBuild };
   'mixed-binaries': {
-    /** Lowest first. */
-    readonly groups: readonly Group[];
-    /** Members that count less than others do now. */
+    /** Sorted by API extension count, lowest first. */
+    readonly groups: readonly BuildGroup[];
+    /** Members whose effective API extension count is lower than the highest. */
     readonly lower: readonly MemberName[];
-    /** Every one of them waits instead of failing. */
+    /** Whether all members in `lower` have the downgrade fix, and so wait instead of failing. */
     readonly lowerWait: boolean;
     readonly higher: readonly MemberName[];
-    /** A number in the database that nobody reaches; null when there is none. */
+    /** A recorded API extension count that is higher than any member's. Null if there is none. */
     readonly recorded: number | null;
-    /** Members whose next start runs another number than they count now, where all count the same now. */
+    /** Members whose effective API extension count differs from that of their installed binary. */
     readonly replaced: readonly MemberName[];
-    /** Where few members differ from those that serve: what to give them, and whether that is higher. */
-    readonly shortest: { readonly build: Build; readonly isForward: boolean } | null;
+    /** If only a minority of members differs, the majority's build and whether changing to it is an upgrade. */
+    readonly shortest: { readonly build: InstalledBuild; readonly isForward: boolean } | null;
   };
   'upgrade-waiting':
     | {
         readonly of: 'unfinished';
-        readonly ahead: Build;
-        /** Who is waited for; empty when that is not known. */
+        readonly ahead: InstalledBuild;
+        /** The members being waited for. Empty if unknown. */
         readonly behind: readonly MemberName[];
-        /** Of these, who serves and is about to refresh itself, and the channels that it follows: the members' own text. */
+        /**
+         * The members in `behind` that are online and about to refresh themselves. `channels` lists their channels,
+         * which are untrusted member output.
+         */
         readonly refreshing: readonly MemberName[];
         readonly channels: readonly string[];
       }
     | {
-        /** Put on another track than all the others. */
+        /** The waiting members are on a different track than all other members. */
         readonly of: 'astray';
-        readonly ahead: Build;
+        readonly ahead: InstalledBuild;
         readonly others: readonly MemberName[];
-        readonly home: Build;
-        /** What the database would be converted from and to; null when it would not. */
+        readonly home: InstalledBuild;
+        /**
+         * The schema versions that the database would be converted from and to. Null if the schema would not change.
+         */
         readonly schemas: { readonly from: number | null; readonly to: number | null } | null;
       }
     | {
-        /** All have it, and some do not come up. */
+        /** All members have the new LXD, but some fail to start. */
         readonly of: 'failing';
         readonly others: readonly MemberName[];
         readonly areStopped: boolean;
       };
   'same-count-different-version': {
-    readonly groups: readonly Group[];
+    readonly groups: readonly BuildGroup[];
     readonly extensions: number;
-    /** Releases or extensions differ, and not only the builds. */
+    /** Whether the releases or API extension names differ, rather than only the builds. */
     readonly differ: boolean;
     readonly namesDiffer: boolean;
   };
   'latent-skew': {
     readonly counts: readonly { readonly member: MemberName; readonly runs: number; readonly recorded: number }[];
-    /** One of these rows says less than its member runs. */
+    /** Whether any of these rows records a lower count than its member runs. */
     readonly isRowLow: boolean;
-    /** Whose start ends, or waits, at these rows. */
+    /** Members whose start fails or waits because of these rows. */
     readonly held: readonly MemberName[];
   };
   'running-differs-from-installed':
     | { readonly of: 'replaced'; readonly countsDiffer: boolean }
-    /** A process that systemd does not know of. */
+    /** An LXD process is running outside systemd's control. */
     | { readonly of: 'orphan' }
-    /** The snap's service is down and the cluster hears the member. */
+    /** The snap's service is down, but the cluster still receives the member's heartbeats. */
     | { readonly of: 'another-package' };
 }

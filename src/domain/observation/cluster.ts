@@ -1,11 +1,11 @@
 /**
- * A configured cluster: who its members are, how they are reached, who may do what. Values only; read and checked by `config/`.
+ * The configuration of a cluster: its members, SSH settings and access policy. `src/config` parses and validates it.
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { CHATS } from '../policy/person.ts';
 
 export interface Member {
-  /** As in `lxc cluster list`. */
+  /** The name as shown by `lxc cluster list`. */
   readonly name: MemberName;
   readonly host: string;
   readonly port: number;
@@ -13,16 +13,16 @@ export interface Member {
 
 export interface SshSettings {
   readonly user: string;
-  /** Absolute path of a private key, or null when the agent is used. */
+  /** Absolute path of a private key, or null if the SSH agent is used. */
   readonly keyPath: string | null;
   readonly agent: boolean;
-  /** Absolute path. An unknown or changed key is refused. */
+  /** Absolute path of the known_hosts file. Unknown or changed host keys are rejected. */
   readonly knownHostsPath: string;
-  /** Run through `sudo -n`. */
+  /** Whether to run scripts through `sudo -n`. */
   readonly sudo: boolean;
-  /** `[user@]host[:port]` of a bastion, or null. Its host key is checked against the same file. */
+  /** `[user@]host[:port]` of a jump host, or null. Its host key is checked against `knownHostsPath` too. */
   readonly jump: string | null;
-  /** Time allowed for connecting, in ms. */
+  /** Connection timeout. */
   readonly timeoutMs: number;
 }
 
@@ -33,14 +33,14 @@ export interface Roles {
 }
 
 export interface ApprovalPolicy {
-  /** Number of approvals needed, at least 1. */
+  /** The number of required approvals, at least 1. */
   readonly required: number;
   readonly allowRequester: boolean;
-  /** Life of a pending approval, in ms. */
+  /** How long a run can wait for approval before it expires. */
   readonly expiresMs: number;
-  /** Whether an approval typed on the console counts: the identity there is asserted, not proven. */
+  /** Whether approvals from the console count. Console identities are asserted, not authenticated. */
   readonly console: boolean;
-  /** Principals who may approve alone, with a reason. */
+  /** Principals who may approve alone if they give a reason. */
   readonly breakGlass: readonly string[];
 }
 
@@ -48,17 +48,20 @@ export type Weekday = 'mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun';
 
 export interface ChangeWindow {
   readonly days: readonly Weekday[];
-  /** `HH:MM`, in `timezone`. A window whose end is before its start runs over midnight. */
+  /** `HH:MM` in `timezone`. If `to` is earlier than `from`, the window spans midnight. */
   readonly from: string;
   readonly to: string;
   readonly timezone: string;
 }
 
-/** What is left on members after runs: an ended run's back-up goes when it is both beyond the newest and old enough. */
+/**
+ * Retention of backups on members. The backup of a finished run is removed only if it is outside the newest `keep`
+ * backups and older than `olderThanMs`.
+ */
 export interface BackupPolicy {
-  /** So many of the newest stay, however old, at least 1. */
+  /** The number of newest backups to keep regardless of age, at least 1. */
   readonly keep: number;
-  /** Younger ones stay, however many, in ms. */
+  /** Backups younger than this are kept regardless of their number. */
   readonly olderThanMs: number;
 }
 
@@ -69,15 +72,15 @@ export interface ClusterConfig {
   readonly ssh: SshSettings;
   readonly channels: Readonly<Record<(typeof CHATS)[number], string | null>>;
   readonly roles: Roles;
-  /** "*" means people of other organisations too, who are in a shared channel. */
+  /** Whether the "*" principal includes users from other organizations in a shared channel. */
   readonly guests?: boolean;
-  /** Principals in the chats who are called when an incident opens. */
+  /** Chat principals who are mentioned when an incident opens. */
   readonly notify?: readonly string[];
   readonly approvals: ApprovalPolicy;
   readonly changeWindow: ChangeWindow | null;
   readonly backups: BackupPolicy;
-  /** People who have several identities, each as all of their principals; absent when none are linked. */
+  /** Linked identities: each entry lists all principals of one person. Absent if none are linked. */
   readonly people?: readonly (readonly string[])[];
-  /** Period of the background watch in ms, or null when off. */
+  /** The monitoring interval, or null if monitoring is off. */
   readonly watchEveryMs: number | null;
 }

@@ -1,10 +1,10 @@
-/** An instance that runs on a member, as its process table shows it: a container's monitor, or the process of a virtual machine. */
+/** An instance found in a member's process table: a container's monitor process or a virtual machine's QEMU process. */
 export interface RunningInstance {
   readonly pid: number;
   readonly name: string;
   /**
-   * Process id of the LXCFS that gives a container its own view of memory and load; null when that one has ended. Absent for a
-   * virtual machine, and where it could not be told.
+   * The pid of the LXCFS process that provides the container's view of memory and load, or null if that process has
+   * exited. Absent for virtual machines and if it could not be determined.
    */
   readonly lxcfs?: number | null;
 }

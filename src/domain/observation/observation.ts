@@ -1,13 +1,17 @@
 /**
- * What one probe saw: facts per member, each either known or null, never guessed. Owns the types alone; the probe script and its
- * parsers (`lxd/`) fill them, `diagnose` reads them. All times are ms since the epoch, UTC, on Lockstep's own clock unless said.
+ * The result types of a probe: facts per member, each either known or null, never guessed. The probe script and its
+ * parsers in `src/lxd` produce them, and `diagnose` consumes them. Times are epoch ms on Lockstep's clock unless stated
+ * otherwise.
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { RunningInstance } from './instance.ts';
 import type { Member } from './cluster.ts';
 
-/** Whether the member answered, and if not, why. Only `answered` comes with facts. */
-export type Reach =
+/**
+ * Whether a member responded to the probe, and if not, why. Only `answered` comes with facts. `garbled` means that the
+ * response was not valid probe output (a login banner, truncated output or a forced command).
+ */
+export type Reachability =
   | { readonly kind: 'answered' }
   | { readonly kind: 'unreachable'; readonly text: string }
   | { readonly kind: 'timed-out'; readonly text: string }
@@ -19,8 +23,7 @@ export type Reach =
       readonly text: string;
     }
   | { readonly kind: 'sudo-refused'; readonly text: string }
-  /** It answered, but with something that is not a probe's answer (a login banner, truncated output, a forced command). */
-  /** Not probed: Lockstep's own commands occupied the member for the whole time limit. */
+  /** The member was not probed, because Lockstep's other commands occupied it until the timeout. */
   | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };
 
@@ -28,60 +31,68 @@ export interface MemberObservation {
   readonly member: MemberName;
   readonly host: string;
   readonly port: number;
-  readonly reach: Reach;
-  /** When the answer, or the failure, was there. */
+  readonly reach: Reachability;
+  /** When the response or the error was received. */
   readonly at: number;
   readonly facts: MemberFacts | null;
 }
 
-/** A part of the probe that gave no fact, and why. */
+/** A part of the probe that returned no fact, and the reason. */
 export interface FailedPart {
   readonly part: string;
   readonly reason: 'timed-out' | 'command-missing' | 'failed' | 'unparsable' | 'truncated';
-  /** At most 500 characters of what the member said; hostile. */
+  /** At most 500 characters of untrusted member output. */
   readonly text: string;
 }
 
-/** `snap list lxd`. */
-/** In place of a version that snapd can't read. */
-export const UNREAD_VERSION = '-';
+/** What `snap list lxd` prints in place of a version that snapd cannot read. */
+export const UNREADABLE_VERSION = '-';
 
 export interface SnapFacts {
-  /** The word that `snap list` prints, `5.0.2-838e1b2`; `-` where the snap is broken. */
+  /** The version string from `snap list`, such as `5.0.2-838e1b2`. `-` if the snap is broken. */
   readonly version: string;
-  /** `"502"`, `"x1"`. Revisions are per architecture. */
+  /** For example `"502"` or `"x1"`. Revisions are per architecture. */
   readonly revision: string;
-  /** `5.0/stable`; may end in `…`. */
+  /** The tracked channel, such as `5.0/stable`. snapd may shorten it with a trailing `…`. */
   readonly tracking: string | null;
   readonly held: boolean;
   readonly inCohort: boolean;
   readonly disabled: boolean;
   readonly broken: boolean;
-  /** Installed without confinement, as own builds are: snapd wants the word again for each other revision. */
+  /**
+   * Whether the snap is installed without confinement, as local builds are. snapd then requires `--devmode` again for
+   * any other revision.
+   */
   readonly devmode?: boolean;
-  /** Why snapd calls it broken, where it said so. */
+  /** snapd's reason for marking the snap as broken, if it gave one. */
   readonly brokenWhy?: string | null;
-  /** End of the hold on refreshes, ms UTC, where it is known to have one. */
+  /** When the refresh hold expires (epoch ms), if it is known to expire. */
   readonly heldUntil?: number | null;
-  /** Only by the hold of all snaps, not by one of its own. */
+  /** Set if refreshes are held only by a system-wide hold, not by a hold on the LXD snap. */
   readonly isHeldWithAll?: true;
 }
 
 export interface SnapChange {
   readonly id: string;
-  /** `Done`, `Doing`, `Do`, `Error`, `Undoing`, `Hold`, … */
+  /** `Done`, `Doing`, `Do`, `Error`, `Undoing`, `BlockingRunState`, … */
   readonly status: string;
   readonly summary: string;
-  /** As snapd prints it. */
+  /** The start time as snapd prints it. */
   readonly spawn: string | null;
-  /** On the member's clock, ms UTC; this and what follows only where snapd's own API answered. */
+  /**
+   * The start time on the member's clock (epoch ms). `begun`, `ended` and `error` are present only if snapd's API
+   * responded.
+   */
   readonly begun?: number | null;
   readonly ended?: number | null;
-  /** Why it failed: remote text. */
+  /** Why the change failed. Untrusted member output. */
   readonly error?: string | null;
 }
 
-/** `systemctl show snap.lxd.daemon.service`, sampled twice at least 1 s apart: one sample is not a diagnosis. */
+/**
+ * Output of `systemctl show snap.lxd.daemon.service`. It is sampled twice, at least 1 s apart, because one sample
+ * cannot reveal a crash loop.
+ */
 export interface UnitFacts {
   readonly activeState: string;
   readonly subState: string;
@@ -92,70 +103,82 @@ export interface UnitFacts {
   readonly restartsLater: number | null;
 }
 
-/** What stands in one lxd ELF binary, read without starting it (`shared` facts: extension list slice header, schema INSERT texts). */
+/**
+ * Facts read from an LXD ELF binary without running it, using the slice header of its API extension list and its schema
+ * INSERT statements.
+ */
 export interface BinaryFacts {
-  /** Snap revision that it belongs to; null for a binary outside the snap (running after its revision was replaced). */
+  /**
+   * The binary's snap revision. Null for a binary outside the snap, or one that is still running after its revision was
+   * replaced.
+   */
   readonly revision: string | null;
   readonly path: string;
   readonly extensions: number | null;
-  /** Global database schema. */
+  /** The global database schema version. */
   readonly schema: number | null;
   readonly localSchema: number | null;
-  /** Extension names in order, when they could be read. */
+  /** API extension names in order, if they could be read. */
   readonly names: readonly string[] | null;
 }
 
-/** The snap that lies ready on the member for an upgrade. Its binary is one of `binaries`, under the same revision. */
+/** The snap that is staged on the member for an upgrade. Its binary is listed in `binaries` under the same revision. */
 export interface StagedFacts {
   readonly revision: string;
-  /** As the snap calls itself. */
+  /** The version in the snap's metadata. */
   readonly version: string;
-  /** Of the snap's file, in hex: the same on members of one architecture. */
+  /** Hex SHA-256 of the snap file. It is the same on all members of one architecture. */
   readonly sha256: string;
   readonly bytes: number;
-  /** `core24`; null where the snap names none. */
+  /** The base snap, such as `core24`. Null if the snap declares none. */
   readonly base: string | null;
   readonly hasBase: boolean;
-  /** Lowest version of snapd that it starts with, `2.75`; null where it names none. */
+  /** The minimum snapd version that the snap requires, such as `2.75`. Null if the snap declares none. */
   readonly snapdWanted: string | null;
-  /** The member's own, `2.68.3`; null where snapd did not say. */
+  /** The member's snapd version, such as `2.68.3`. Null if snapd did not report it. */
   readonly snapd: string | null;
   readonly isSnapdTooOld: boolean;
-  /** Storage buckets of the cluster that lie on its members' disks, which LXD from 6.8 on refuses; null where LXD could not be asked. */
+  /**
+   * The number of storage buckets on members' local disks, which LXD 6.8 and later reject. Null if LXD could not be
+   * queried.
+   */
   readonly localBuckets: number | null;
-  /** When the cluster's certificate expires, ms UTC; null where it could not be read. */
+  /** When the cluster certificate expires (epoch ms). Null if it could not be read. */
   readonly certificateUntil: number | null;
-  /** The member's running kernel, and the lowest that the snap's manual supports; null where unknown. */
+  /**
+   * The member's running kernel. `kernelWanted` is the oldest kernel that the snap's documentation supports. Each is
+   * null if unknown.
+   */
   readonly kernel: string | null;
   readonly kernelWanted: string | null;
   readonly zfs: ZfsFacts;
-  /** Instances and profiles with `nvidia.runtime` on; null where LXD could not be asked. */
+  /** The number of instances and profiles with `nvidia.runtime` enabled. Null if LXD could not be queried. */
   readonly nvidiaRuntimeUses: number | null;
-  /** The MicroCloud snaps that are installed beside LXD. */
+  /** The MicroCloud snaps that are installed alongside LXD. */
   readonly companions: readonly string[];
 }
 
 interface ZfsFacts {
-  /** `2.2`: the module versions that the snap has tools for. */
+  /** The ZFS module versions for which the snap ships tools, such as `2.2`. */
   readonly tools: readonly string[];
-  /** `2.1.5-1ubuntu6`; null where no module is loaded. */
+  /** The version of the loaded ZFS module, such as `2.1.5-1ubuntu6`. Null if none is loaded. */
   readonly module: string | null;
-  /** ZFS pools of the cluster; null where LXD could not be asked. */
+  /** The number of ZFS pools in the cluster. Null if LXD could not be queried. */
   readonly pools: number | null;
-  /** The snap uses the host's tools. */
+  /** Whether the snap uses the host's ZFS tools. */
   readonly isExternal: boolean;
 }
 
-/** The process that runs now. */
+/** The running LXD daemon process. */
 export interface ProcessFacts {
   readonly pid: number;
-  /** `/proc/PID/exe`, with ` (deleted)` removed. */
+  /** The target of `/proc/PID/exe`, without a ` (deleted)` suffix. */
   readonly exe: string | null;
-  /** Number of extensions of that very binary; null when it could not be read. */
+  /** The API extension count of the running executable. Null if it could not be read. */
   readonly extensions: number | null;
 }
 
-/** `GET /1.0` of this member's own daemon. */
+/** The response to `GET /1.0` from the member's own daemon. */
 export interface ApiFacts {
   readonly version: string | null;
   readonly extensions: readonly string[];
@@ -167,10 +190,10 @@ export interface ApiFacts {
 export interface ClusterListEntry {
   readonly name: string;
   readonly url: string | null;
-  /** `Online`, `Offline`, `Blocked`, `Evacuated`, … as printed. */
+  /** The status as LXD prints it: `Online`, `Offline`, `Blocked`, `Evacuated`, … */
   readonly status: string;
   readonly message: string;
-  /** Set on the one that leads the database. */
+  /** Set on the database leader. */
   readonly isLeader?: true;
 }
 
@@ -182,22 +205,22 @@ export interface NodeRow {
   readonly address: string;
   readonly schema: number;
   readonly apiExtensions: number;
-  /** ms since the epoch on the cluster's clock; null when the text could not be read. */
+  /** The last heartbeat in epoch ms on the cluster's clock. Null if it could not be parsed. */
   readonly heartbeatMs: number | null;
   readonly state: RowState;
 }
 
-/** The `nodes` table as one member gave it. */
+/** The `nodes` table as read from one member. */
 export interface NodesTable {
   readonly source: 'live' | 'disk';
-  /** When it was true: the moment of the query, or for `disk` the time of the dump on the member's clock. */
+  /** The time of the query or, for `disk`, the time of the dump on the member's clock. */
   readonly at: number;
   readonly rows: readonly NodeRow[];
-  /** Highest version in the `schema` table. */
+  /** The highest version in the `schema` table. */
   readonly databaseSchema: number | null;
 }
 
-/** `raft_nodes` of the member's local database. */
+/** A row of `raft_nodes` in the member's local database. */
 export interface RaftNode {
   readonly id: number;
   readonly address: string;
@@ -205,49 +228,55 @@ export interface RaftNode {
   readonly role: 'voter' | 'stand-by' | 'spare' | 'unknown';
 }
 
-/** A line of lxd.log or the journal that means something: a known one, one that tells of trouble, or the last one. */
+/**
+ * A relevant line from lxd.log or the journal: one that matches a known pattern, an unrecognized error, or the last
+ * line.
+ */
 export interface LogFact {
-  /** `id` of the pattern in `lxd/data/log-patterns`. */
+  /** The `id` of the matching pattern in `src/lxd/data/log-patterns.json`. */
   readonly pattern: string;
   readonly severity: string;
-  /** The line's own time; null when it had none. */
+  /** The line's timestamp, or null if it has none. */
   readonly at: number | null;
-  /** The line, at most 500 characters; hostile. */
+  /** The line, truncated to 500 characters. Untrusted member output. */
   readonly text: string;
-  /** The innermost error that it holds, as it stands; null when it only says that something failed. Hostile, too. */
+  /**
+   * The innermost error in the line, verbatim. Null if the line reports only that something failed. Untrusted member
+   * output.
+   */
   readonly said: string | null;
   readonly captures: readonly string[];
   readonly source: 'lxd.log' | 'journal';
 }
 
 export interface InstanceFacts {
-  /** One entry per running instance, found by its monitor or qemu process. */
+  /** One entry per running instance, identified by its monitor or QEMU process. */
   readonly running: readonly RunningInstance[];
 }
 
-/** The marker of a run on a member, by which installations of Lockstep keep out of each other's way. */
-export type MarkerFacts =
+/** A run's lock file on a member, which keeps Lockstep installations from changing a cluster at the same time. */
+export type LockFacts =
   | {
       readonly kind: 'held';
       readonly installation: string;
       readonly run: string;
-      /** Who asked for that run, as one word. */
+      /** The requester of the run, as a single token. */
       readonly by: string;
-      /** Ours: another run's, or this one's. */
+      /** Whether the lock belongs to any run of this installation. */
       readonly isOurs: boolean;
-      /** Its deadline by the member's own clock, as a time of Lockstep's clock. */
+      /** When the lock expires, converted from the member's clock to Lockstep's clock. */
       readonly until: number;
       readonly isOver: boolean;
     }
-  /** Something lies there that is no marker. */
+  /** Something exists at the lock file's path, but it is not a valid lock file. */
   | { readonly kind: 'unreadable' };
 
 export interface Leftovers {
-  /** Content (at most 4 KiB) of a `patch.global.sql`, null when there is none. */
+  /** The content of `patch.global.sql` (at most 4 KiB), or null if the file does not exist. */
   readonly patchGlobal: string | null;
   readonly patchLocal: boolean;
   readonly recoveryTarball: boolean;
-  /** An executable `lxd.debug` that replaces the snap's binary. */
+  /** Whether an executable `lxd.debug` overrides the snap's binary. */
   readonly lxdDebug: boolean;
 }
 
@@ -256,85 +285,104 @@ export interface DiskFacts {
   readonly freeBytes: number;
 }
 
-/** Settings of the cluster, from the live database. A key that is not set is null: LXD's default holds. */
+/** Cluster settings from the live database. An unset key is null, which means that LXD's default applies. */
 export interface ClusterSettings {
   readonly offlineThresholdS: number | null;
   readonly healingThresholdS: number | null;
   readonly shutdownTimeoutMin: number | null;
 }
 
-export type ReadyAnswer =
-  /** `/internal/ready` said 200. */
+export type ReadinessStatus =
+  /** `/internal/ready` returned 200. */
   | 'ready'
-  /** It said 503: alive, not ready. */
+  /** `/internal/ready` returned 503: the daemon is running but not ready. */
   | 'not-ready'
-  /** Asked, no answer (refused, EOF, hung). */
+  /** The request got no response (connection refused, EOF or timeout). */
   | 'no-answer'
-  /** Not asked, since the unit is not active: a connect to the socket would start LXD and its instances. */
+  /**
+   * No request was sent, because the unit is inactive and connecting to the socket would start LXD and its instances.
+   */
   | 'not-asked';
 
-/** An instance that LXD starts by itself when it becomes ready: `boot.autostart`, or running when LXD last wrote its state. */
+/**
+ * An instance that LXD starts automatically when it becomes ready: it has `boot.autostart` set, or was running when LXD
+ * last recorded its state.
+ */
 interface AutostartRow {
   readonly member: string;
   readonly project: string;
   readonly name: string;
 }
 
-/** Of the whole cluster, as this member's database has it. Those that run now are among them. */
+/**
+ * The autostart instances of the whole cluster according to this member's database, including those that are already
+ * running.
+ */
 export interface AutostartFacts {
   readonly rows: readonly AutostartRow[];
-  /** There are more than were read. */
+  /** Whether the list was truncated. */
   readonly more: boolean;
 }
 
 export interface MemberFacts {
   readonly hostname: string | null;
   readonly architecture: string | null;
-  /** Member's clock minus ours, in ms, with half the round trip taken off. */
+  /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
-  /** `absent`: no `snap` command or no lxd snap. */
+  /** `absent` means that the `snap` command or the LXD snap is missing. */
   readonly install: 'snap' | 'not-a-snap' | 'absent';
   readonly snap: SnapFacts | null;
   readonly changes: readonly SnapChange[] | null;
   readonly unit: UnitFacts | null;
-  /** Content of `/var/snap/lxd/common/state`: `crashed`, `shutdown`, empty while running. */
+  /** The content of `/var/snap/lxd/common/state`: `crashed`, `shutdown`, or empty while LXD is running. */
   readonly stateFile: string | null;
-  /** Installed revisions, the current one first, and the staged one. */
+  /** The binaries of the installed revisions, current revision first, and of the staged revision. */
   readonly binaries: readonly BinaryFacts[];
-  /** Present while snapd's store access is off. `opensAt`: the deadline of Lockstep's timer, on the member's clock; null without one. */
+  /**
+   * Present while snap store access is blocked. `opensAt` is when Lockstep's timer unblocks it (member's clock), or
+   * null if there is no timer.
+   */
   readonly storeClosed?: { readonly opensAt: number | null };
-  /** An aborted upgrade could not restore the snap's cohort yet. The next upgrade does. */
+  /** Set if an aborted upgrade could not restore the snap's cohort. The next upgrade restores it. */
   readonly isCohortDue?: true;
-  /** Revision → version, of the revisions that snapd keeps; absent where none could be read. */
+  /** Maps each revision that snapd retains to its version. Absent if none could be read. */
   readonly keptVersions?: Readonly<Record<string, string>>;
-  /** Null where nothing is staged; absent in observations from before there was staging. */
+  /** Null if nothing is staged. Absent in observations from Lockstep versions without staging. */
   readonly staged?: StagedFacts | null;
   readonly process: ProcessFacts | null;
-  readonly ready: ReadyAnswer;
+  readonly ready: ReadinessStatus;
   readonly api: ApiFacts | null;
   readonly clusterList: readonly ClusterListEntry[] | null;
   readonly nodes: NodesTable | null;
   readonly raft: readonly RaftNode[] | null;
   readonly settings: ClusterSettings | null;
-  /** Own name and address from the local database; null when it could not be read or the server stands alone. */
+  /**
+   * The member's own cluster address from its local database. Null if it could not be read or the server is standalone.
+   */
   readonly clusterAddress: string | null;
-  /** SHA-256 (hex) of the cluster's certificate on this member, as LXD prints fingerprints; never anything of its key. */
+  /**
+   * Hex SHA-256 fingerprint of the cluster certificate on this member, as LXD prints it. Contains no private key
+   * material.
+   */
   readonly clusterCertificate: string | null;
-  /** Null when it could not be read. */
+  /** Null if the instances could not be read. */
   readonly autostart: AutostartFacts | null;
-  /** False when LXD runs here without a cluster. */
+  /** False if LXD runs as a standalone server. */
   readonly clustered: boolean | null;
   /** Oldest first. */
   readonly log: readonly LogFact[];
   readonly instances: InstanceFacts | null;
   readonly lxcfsPid: number | null;
-  /** Who says that they work on this member; null when nobody does, or it could not be read. */
-  readonly marker: MarkerFacts | null;
-  /** Commands that a probe or a run calls and that are not there; null when it was not looked. */
+  /** The member's lock file. Null if there is none or it could not be read. */
+  readonly marker: LockFacts | null;
+  /** Commands that probes or runs need but that are missing on the member. Null if this was not checked. */
   readonly lacks: readonly string[] | null;
   readonly leftovers: Leftovers | null;
   readonly disk: DiskFacts | null;
-  /** `daemon.stop` of the current revision has the `crashed` branch (needed to stop a not-ready daemon cleanly). */
+  /**
+   * Whether the current revision's `daemon.stop` script has the `crashed` branch, which is needed to cleanly stop a
+   * daemon that is not ready.
+   */
   readonly stopKnowsCrashed: boolean | null;
   /** Value of LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS in the daemon's environment. */
   readonly extensionBump: number | null;
@@ -346,6 +394,6 @@ export interface ClusterObservation {
   readonly configured: readonly Member[];
   readonly startedAt: number;
   readonly endedAt: number;
-  /** In configuration order, one per configured member. */
+  /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberObservation[];
 }

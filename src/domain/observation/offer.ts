@@ -1,8 +1,13 @@
-/** What snapd says that the store has for a member's LXD: the type alone. The text that asks is in `lxd/offer-script.ts`. */
-export type Offer =
+export type AvailableUpdate =
   | { readonly kind: 'up-to-date' }
-  /** The next refresh brings this; snapd follows the channel, so it may also be an older build. */
+  /**
+   * The build that the next refresh would install. snapd follows the channel, so it may be older than the installed
+   * build.
+   */
   | { readonly kind: 'offered'; readonly version: string; readonly revision: string };
 
-/** `unknown`: the store or snapd gave no answer. That says nothing about the channel. `text` is remote, clipped and hostile. */
-export type OfferAnswer = Offer | { readonly kind: 'unknown'; readonly text: string };
+/**
+ * The result of an update check. `unknown` means that snapd or the snap store did not respond, which implies nothing
+ * about the channel. `text` is truncated, untrusted member output.
+ */
+export type UpdateCheckResult = AvailableUpdate | { readonly kind: 'unknown'; readonly text: string };

@@ -1,4 +1,4 @@
-/** What the end of a run is compared with. */
+/** The expected state against which a finished run is verified. */
 import type { MemberName } from '../common/ids.ts';
 
 export interface MemberTarget {
@@ -8,18 +8,21 @@ export interface MemberTarget {
   readonly schema: number;
 }
 
-/** What verify holds the end against. */
+/** The targets and the pre-run state that verification compares the cluster with. */
 export interface Baseline {
   readonly targets: readonly MemberTarget[];
   readonly databaseSchema: number;
-  /** Instance pids per member before the run; each must live on unless the plan says that instances stop. */
+  /** Instance PIDs per member before the run. Each must survive unless the plan stops instances. */
   readonly instances: readonly { readonly member: MemberName; readonly pids: readonly number[] }[];
-  /** LXCFS processes, each with the pids of the containers that it serves; without them where that is not known, as in older plans. */
+  /**
+   * LXCFS processes. `serves` lists the PIDs of the containers that use the process, and is absent if unknown, as in
+   * older plans.
+   */
   readonly lxcfs: readonly {
     readonly member: MemberName;
     readonly pid: number | null;
     readonly serves?: readonly number[];
   }[];
-  /** Ids of snap changes before the run. */
+  /** IDs of the snapd changes that existed before the run. */
   readonly changes: readonly { readonly member: MemberName; readonly ids: readonly string[] }[];
 }

@@ -1,63 +1,69 @@
-/** What a strategy tells of its plan, beside the steps. */
+/** The parts of a plan that describe its impact, as opposed to its steps. */
 import type { MemberName, RunId } from '../common/ids.ts';
 import type { BackupPolicy } from '../observation/cluster.ts';
 import type {
-  FollowUpSays,
-  InstancesSays,
-  LastingSays,
-  OutageSays,
-  RollbackSays,
-  WarningSays,
+  FollowUpParams,
+  InstanceImpactParams,
+  IrreversibleParams,
+  DowntimeParams,
+  RollbackParams,
+  PlanWarningParams,
 } from '../message-params/plan.ts';
 
-/** What a person has to know before approving. */
+/** The impact of a plan, which approvers review before they approve it. */
 export interface PlanEffects {
-  readonly outage: string | OutageSays;
-  readonly instances: string | InstancesSays;
+  readonly outage: string | DowntimeParams;
+  readonly instances: string | InstanceImpactParams;
   /** Number of instances that the plan stops. */
   readonly instancesStopped: number;
-  readonly irreversible: readonly (string | LastingSays)[];
-  readonly rollback: string | RollbackSays;
-  readonly warnings: readonly (string | WarningSays)[];
-  /** Which old back-ups go after its success. Text or nothing in plans from before. */
+  readonly irreversible: readonly (string | IrreversibleParams)[];
+  readonly rollback: string | RollbackParams;
+  readonly warnings: readonly (string | PlanWarningParams)[];
+  /** Retention policy for pruning old backups after a successful run. Older plans store text here or omit the field. */
   readonly around?: readonly string[] | BackupPolicy;
 }
 
-/** A member that a person gives up: it is neither changed nor verified, and what has to become of it is said to the end. */
-export interface GivenUp {
+/**
+ * A dead member that an operator excludes from the run. It is neither changed nor verified, and the required follow-up
+ * is reported until the run ends.
+ */
+export interface ExcludedMember {
   readonly member: MemberName;
   readonly rowId: number;
-  /** What its row is to hold. */
+  /** The API extension count to record in the member's row of the nodes table. */
   readonly extensions: number;
-  /** What a person has to do next, and what happens otherwise. */
-  readonly followUp: string | FollowUpSays;
+  /** What the operator must do about the member afterward, and the consequence of not doing it. */
+  readonly followUp: string | FollowUpParams;
 }
 
-/** Instances that LXD will start on one member when it becomes ready, none of which runs now. */
-export interface MemberStarts {
+/** Instances that are not running and that LXD will start automatically on a member when it becomes ready. */
+export interface MemberAutostart {
   readonly member: MemberName;
-  /** `name`, or `project/name`. */
+  /** Instance names, as `name` or `project/name`. */
   readonly instances: readonly string[];
-  /** So many more are known. */
+  /** Number of additional instances that are not listed. */
   readonly more: number;
-  /** The list of the cluster was cut when it was read: there may be others. */
+  /** The probe truncated the cluster's instance list, so there may be more. */
   readonly cut: boolean;
 }
 
-/** Where an upgrade leads, as it was measured on the staged files. */
+/** The target of an upgrade, as measured from the staged snap files. */
 export interface UpgradeFacts {
-  /** Versions that the members have now, each once. */
+  /** The distinct LXD versions that the members have before the upgrade. */
   readonly from: readonly string[];
   readonly version: string;
-  /** One for each architecture. */
+  /** One build per architecture. */
   readonly builds: readonly { readonly architecture: string; readonly revision: string; readonly sha256: string }[];
-  /** Numbers of API extensions, the highest before. */
+  /** API extension counts. `before` is the highest count among the members. */
   readonly extensions: { readonly before: number; readonly after: number };
-  /** Of the database. */
+  /** Schema version of the cluster database. */
   readonly schema: { readonly before: number; readonly after: number };
-  /** Which the members follow from then on, where it is another one. */
+  /** The snap channel that the members track after the upgrade. Set only if it changes. */
   readonly channel?: string;
-  /** Refreshes are held, because the head of the channel is not this LXD. This and the next are absent in plans up to 0.1.1. */
+  /**
+   * Snap refreshes are held because the channel's latest revision is not the target. `hold` and `afterwards` are absent
+   * in plans from Lockstep 0.1.1 and earlier.
+   */
   readonly hold?: boolean;
   /** Each member's snap settings after the upgrade. */
   readonly afterwards?: readonly {
@@ -69,10 +75,13 @@ export interface UpgradeFacts {
 }
 
 /** The run that a rollback undoes. */
-export interface Undo {
+export interface RollbackTarget {
   readonly run: RunId;
-  /** Highest count that its patch was to replace; null when it had none. */
+  /**
+   * The highest recorded API extension count that the run's patch was meant to replace, or null if the run had no
+   * patch.
+   */
   readonly count: number | null;
-  /** The member that it gave up, where it did. */
-  readonly givenUp?: GivenUp;
+  /** The dead member that the run excluded, if any. */
+  readonly givenUp?: ExcludedMember;
 }

@@ -1,13 +1,14 @@
 /**
- * A plan: abstract steps in stages, with all that a person must know before approving. Steps of one stage run side by side,
- * stages one after the other. `lxd/compile` turns each step into the text that the member's shell runs; the digest covers that text.
+ * A plan consists of abstract steps grouped into stages, plus the impact that approvers review. Stages run in sequence,
+ * and the steps within a stage run in parallel. `lxd/compile` turns each step into a shell script, which the plan's
+ * digest also covers.
  */
 import type { ClusterName, RunId } from '../common/ids.ts';
 import type { StoredFacts } from './plan-facts.ts';
-import type { TakenOver } from './take-over.ts';
+import type { PreemptedRun } from './take-over.ts';
 import type { PlanStage } from './step.ts';
 import type { Baseline } from './baseline.ts';
-import type { PlanEffects, GivenUp, MemberStarts, UpgradeFacts, Undo } from './effects.ts';
+import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';
 import type { Refusal } from './refusal.ts';
 import { type Strategy, isBreakGlass } from '../strategies/index.ts';
 
@@ -15,37 +16,43 @@ export interface Plan extends PlanEffects {
   readonly run: RunId | null;
   readonly cluster: ClusterName;
   readonly strategy: Strategy;
-  /** The version or revision that was asked for, where one was. */
+  /** The requested version or revision, if any. */
   readonly to?: string;
-  /** `cluster.healing_threshold` in s, as it was read: 0 while the run lasts, and this again afterwards if `restoresHealing`. Absent where it is off. */
+  /**
+   * The original `cluster.healing_threshold` in seconds, absent if healing is off. The run sets it to 0 and restores it
+   * afterward if `restoresHealing` is true.
+   */
   readonly healingS?: number;
-  /** Only of a rollback. */
-  readonly undoes?: Undo;
-  /** Only of `unblock-dead-row`, and of the rollback of one. */
-  readonly givenUp?: GivenUp;
-  /** Only of `upgrade`. */
+  /** Set only for a rollback: the run to undo. */
+  readonly undoes?: RollbackTarget;
+  /** The excluded dead member. Set only for `unblock-dead-row` and for the rollback of such a run. */
+  readonly givenUp?: ExcludedMember;
+  /** Set only for the `upgrade` strategy. */
   readonly upgrade?: UpgradeFacts;
-  /** Other installations' runs whose markers give way to this one. */
-  readonly takesOver?: readonly TakenOver[];
-  /** The run begins at this moment, ms UTC, and not with its approval. */
+  /** Runs of other Lockstep installations whose locks this run preempts. */
+  readonly takesOver?: readonly PreemptedRun[];
+  /** Scheduled start time (ms UTC). If absent, the run starts as soon as it is approved. */
   readonly startsAt?: number;
   readonly instancesPolicy: 'keep' | 'stop';
   readonly stages: readonly PlanStage[];
   readonly baseline: Baseline;
-  /** What LXD starts by itself when it becomes ready; null when it could not be read. */
-  readonly starts: readonly MemberStarts[] | null;
-  /** What it rests on, compared at the start of the run. Words or nothing in plans from before. */
+  /** Instances that LXD starts automatically when it becomes ready, or null if they could not be read. */
+  readonly starts: readonly MemberAutostart[] | null;
+  /**
+   * The cluster facts that the plan depends on, compared again when the run starts. Older plans store text here or omit
+   * the field.
+   */
   readonly facts?: StoredFacts;
 }
 
 export interface Alternative {
   readonly strategy: Strategy;
   readonly possible: boolean;
-  /** Why it is not possible, or why it is not the first choice. */
+  /** Why the strategy is not possible or not recommended. */
   readonly why: string;
 }
 
-export type Planned =
+export type PlanResult =
   | {
       readonly kind: 'plan';
       readonly plan: Plan;
@@ -58,12 +65,18 @@ export type Planned =
       readonly alternatives: readonly Alternative[];
     };
 
-/** Whether its approval is break-glass: by its strategy, or because it takes over from another installation. */
-export function takesGlass({ strategy, takesOver }: Pick<Plan, 'strategy' | 'takesOver'>): boolean {
+/**
+ * Whether the plan requires a break-glass approval, either because of its strategy or because it takes over from
+ * another installation.
+ */
+export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy' | 'takesOver'>): boolean {
   return isBreakGlass(strategy) || takesOver !== undefined;
 }
 
-/** False where healing is off, and for an upgrade to an LXD that no longer has it. */
+/**
+ * Whether the plan restores the healing threshold. False if healing is off, or if the plan upgrades to an LXD version
+ * without that feature.
+ */
 export function restoresHealing({ stages }: Pick<Plan, 'stages'>): boolean {
   return stages.some(({ steps }) => steps.some(({ call }) => call.kind === 'healing-back'));
 }

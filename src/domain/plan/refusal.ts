@@ -1,6 +1,6 @@
-/** Why something is not done. The codes are part of the JSON lines. */
+/** Reasons for refusing a request. The codes are part of the public JSON output. */
 import type { ClusterName } from '../common/ids.ts';
-import type { Phrase } from '../common/rich-text.ts';
+import type { RichText } from '../common/rich-text.ts';
 
 export const REFUSAL_CODES = [
   'in-step',
@@ -75,14 +75,16 @@ export type RefusalCode = (typeof REFUSAL_CODES)[number];
 export interface RefusalReason {
   readonly code: RefusalCode;
   readonly text: string;
-  /** Principals who may, as the configuration names them; absent where it is not about who. */
+  /**
+   * The configured principals who are allowed to perform the action. Absent if the refusal is not about permissions.
+   */
   readonly named?: readonly string[];
 }
 
-/** Not an error: an answer. Always with a reason and a way forward. */
+/** A refusal is an expected result, not an error. It always includes a reason and a next step. */
 export interface Refusal {
   readonly cluster: ClusterName | null;
   readonly reasons: readonly RefusalReason[];
-  /** The next command or act, in words. */
-  readonly next: Phrase;
+  /** The next command or action, as a message for the user. */
+  readonly next: RichText;
 }

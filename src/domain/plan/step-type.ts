@@ -1,44 +1,46 @@
 /**
- * What a plan, the reading of a run and the judgement of its end ask of a verb, which is the kind of a step. The verbs stand in
- * `src/lxd/steps`, each with the text that a member runs, and are handed in: the domain knows no shell.
+ * The traits of a step type that the domain needs for planning, interpreting runs and verification. The step types are
+ * defined with their scripts in `src/lxd/steps` and are passed in, so the domain contains no shell code.
  */
 import type { DaemonPhase } from '../diagnosis/types.ts';
 import type { MemberFacts } from '../observation/observation.ts';
-import type { PlanStep, StepCall, StepEffect, StepKind } from './step.ts';
+import type { PlanStep, StepParams, StepEffect, StepKind } from './step.ts';
 import type { MemberState } from '../timeline/timeline.ts';
 
-export type CallOf<K extends StepKind> = Extract<StepCall, { readonly kind: K }>;
+export type StepParamsOf<K extends StepKind> = Extract<StepParams, { readonly kind: K }>;
 
-export interface OnMember {
+export interface StepMemberInfo {
   readonly phase: DaemonPhase;
   readonly facts: Pick<MemberFacts, 'disk'>;
 }
 
-export interface VerbFacts<Call extends StepCall = StepCall> {
+export interface StepTraits<Params extends StepParams = StepParams> {
   readonly effect: StepEffect;
-  /** Upper bound for the whole step, in ms. */
-  timeoutMs(call: Call, member: OnMember): number;
-  /** Nothing on the member is other afterwards, though it is no `read`. */
+  /** Returns the timeout for the whole step, in ms. */
+  timeoutMs(params: Params, member: StepMemberInfo): number;
+  /** The step leaves the member unchanged, even though its effect is not `read`. */
   readonly changesNothing?: true;
-  /** The LXD process of before is gone after it. */
+  /** The step replaces the running LXD process with a new one. */
   readonly startsDaemon?: true;
-  /** What LXD on the member does once it is done, as sure as a look would say. */
+  /** The member state that a completed step proves, as reliably as a probe would. */
   readonly proves?: MemberState;
-  /** It only waits for what the verification asks for again. */
-  readonly isAskedAgain?: true;
+  /** The step only waits for a condition that the final verification checks again. */
+  readonly isReverified?: true;
 }
 
-export type Verbs = { readonly [K in StepKind]: VerbFacts<CallOf<K>> };
+export type StepTraitsByKind = { readonly [K in StepKind]: StepTraits<StepParamsOf<K>> };
 
-/** Undefined for one of a later Lockstep, whose runs can be read all the same. */
-export function verbOf<All extends Readonly<Record<StepKind, unknown>>>(
-  verbs: All,
+/**
+ * Returns the step's type, or undefined for a type from a newer Lockstep version, whose runs must still be readable.
+ */
+export function findStepType<Registry extends Readonly<Record<StepKind, unknown>>>(
+  stepTypes: Registry,
   { call }: Pick<PlanStep, 'call'>,
-): All[StepKind] | undefined {
-  return verbs[call.kind];
+): Registry[StepKind] | undefined {
+  return stepTypes[call.kind];
 }
 
-/** Whether the step leaves its member other than it was. */
-export function changesMember(verbs: Verbs, step: Pick<PlanStep, 'call' | 'effect'>): boolean {
-  return step.effect !== 'read' && verbOf(verbs, step)?.changesNothing !== true;
+/** Whether the step modifies its member. */
+export function changesMember(stepTypes: StepTraitsByKind, step: Pick<PlanStep, 'call' | 'effect'>): boolean {
+  return step.effect !== 'read' && findStepType(stepTypes, step)?.changesNothing !== true;
 }

@@ -1,74 +1,90 @@
-/** The steps of a plan, as they are stored and approved: a verb with its values, on one member. */
+/**
+ * The steps of a plan as they are stored and approved. A step is a step type with its parameters, run on one member.
+ */
 import type { MemberName, RunId } from '../common/ids.ts';
 
-/** `read` may be repeated freely; `idempotent` may be repeated after a look; `once` only when verify is conclusive that it did not happen. */
+/**
+ * When a step may be repeated: `read` at any time, `idempotent` after a postcondition check, and `once` only if a check
+ * proves that it did not take effect.
+ */
 export type StepEffect = 'read' | 'idempotent' | 'once';
 
-/** The guarded statement's values (recovery rules, "The guarded statement"). */
+/**
+ * Parameters of the guarded SQL statement, which updates rows in the nodes table only if they still hold the values
+ * that the plan saw.
+ */
 export interface PatchParams {
   readonly target: number;
   readonly schema: number;
   /** `nodes.id` of every row to change. */
   readonly rowIds: readonly number[];
-  /** Every count that those rows hold now, ascending. */
+  /** The distinct API extension counts that those rows currently record, in ascending order. */
   readonly oldCounts: readonly number[];
-  /** The counts may go up: only a dead member's row is ever raised by a file. */
+  /** The statement may raise the recorded count. A patch file only ever raises the row of a dead member. */
   readonly mayRaise?: true;
-  /** Life of the statement in s from the moment it is written, at most 900. */
+  /** TTL of the statement in seconds, counted from when it is written. At most 900. */
   readonly lifetimeS: number;
-  /** Also set `cluster.healing_threshold` to 0, only while it is this many s; for a file that is taken where nobody serves. */
+  /**
+   * Also set `cluster.healing_threshold` to 0, provided that it still has this value in seconds. Used for a patch file
+   * that is applied while no member is online.
+   */
   readonly healingS?: number;
 }
 
-export type StepCall =
-  /** Hold refreshes of the snap. Only planned where no hold was there before. */
+export type StepParams =
+  /** Hold refreshes of the LXD snap. Planned only for members that have no hold on it yet. */
   | { readonly kind: 'hold-refreshes' }
-  /** Release the hold that this run set. */
+  /** Release the refresh hold that this run set. */
   | { readonly kind: 'release-hold' }
-  /** Pack the database directory into the run's own folder, verify size and hash. `consistent` false: the daemon may be running, the copy is evidence only. */
+  /**
+   * Archive the database directory into the run's backup directory, and verify its size and hash. If `consistent` is
+   * false, the daemon may be running and the backup is for diagnosis only.
+   */
   | { readonly kind: 'back-up'; readonly run: RunId; readonly consistent: boolean }
-  /** P1: end a serving daemon with SIGTERM, instances stay. */
+  /** Stop an online daemon with SIGTERM. Instances keep running. */
   | { readonly kind: 'stop-serving'; readonly waitS: number }
-  /** P2: end a daemon that is not ready (crash loop, waiting). */
+  /** Stop a daemon that is not ready (crash-looping or waiting). */
   | { readonly kind: 'stop-not-ready' }
-  /** `snap stop lxd`: instances are shut down. Only with `--instances stop`. */
+  /** Run `snap stop lxd`, which shuts down instances. Used only with `--instances stop`. */
   | { readonly kind: 'stop-plain'; readonly waitS: number }
-  /** Create `patch.global.sql` with the guarded statement; an existing file is a failure. */
+  /** Create `patch.global.sql` with the guarded SQL statement. Fails if the file already exists. */
   | { readonly kind: 'write-patch'; readonly run: RunId; readonly patch: PatchParams }
-  /** Wait until the patch file is gone, at most `waitS`. Gone is not applied. */
+  /** Wait up to `waitS` for LXD to delete the patch file. Deletion does not prove that the patch was applied. */
   | { readonly kind: 'await-patch-consumed'; readonly waitS: number }
-  /** Remove our own unconsumed patch (recognised by the run's mark) and assert that none is left. */
+  /** Remove this run's unconsumed patch file, identified by its header, and assert that no patch file remains. */
   | { readonly kind: 'remove-patch'; readonly run: RunId }
   /**
-   * The guarded statements through this serving member's live database, each a transaction of its own. Their counts may go up as
-   * well as down: each row gets what its own daemon has.
+   * Run the guarded SQL statements against the live database through this online member, each in its own transaction.
+   * The recorded API extension counts may go up or down, because each row is set to the count of its own daemon.
    */
   | { readonly kind: 'run-sql'; readonly run: RunId; readonly statements: readonly PatchParams[] }
   /**
-   * End snapd's change that waits for an LXD which itself waits for others, and wait until snapd has put back what was there before, at
-   * most `waitS`. `revision` is what the member is to have in the end.
+   * Abort a snapd change that is stuck because LXD is waiting for other members, then wait up to `waitS` for snapd to
+   * restore the previous state. `revision` is the member's eventual target revision.
    */
   | { readonly kind: 'end-change'; readonly revision: string; readonly waitS: number }
   /**
-   * Wait until snapd would take a change to this revision, at most `waitS`: nobody has an `lxc` session open, no other change is under
-   * way, the store answers. Asked of all before the first is changed, since one that refuses would be left behind.
+   * Wait up to `waitS` until snapd would accept a change to this revision: no `lxc` session is open, no other change is
+   * in progress, and the snap store is reachable. All members are checked before any is changed, because a member that
+   * refused would be left on the old version.
    */
   | { readonly kind: 'ask-snapd'; readonly revision: string; readonly waitS: number }
   /**
-   * `snap refresh --no-wait` to this revision, then wait until snapd has ended every change, at most `waitS`. A change that is under
-   * way is waited for first. A hold that is there stays.
+   * Run `snap refresh --no-wait` to this revision, then wait up to `waitS` for all snapd changes to finish. If a change
+   * is already in progress, wait for it first. An existing refresh hold is kept.
    */
   | { readonly kind: 'refresh'; readonly revision: string; readonly waitS: number }
-  /** That revision is installed, snapd is at rest, and LXD does not serve; fails otherwise. */
+  /** Assert that the revision is installed, snapd is idle, and LXD is not online. */
   | { readonly kind: 'check-refreshed'; readonly revision: string }
   /**
-   * Look again before an upgrade: the staged file is the one that was approved, and snapd would take it, as nobody has an `lxc` session open
-   * and no other change is under way. Waits at most `waitS`; changes nothing.
+   * Check before an upgrade that the staged file is the approved one and that snapd would accept it: no `lxc` session
+   * is open and no other change is in progress. Waits up to `waitS` and changes nothing.
    */
   | { readonly kind: 'check-staged'; readonly revision: string; readonly sha256: string; readonly waitS: number }
   /**
-   * Note what the upgrade has to put back, keep the present snap's file, make the staged one known, follow `channel` where it is another
-   * one, and close the store, so that LXD does not refresh itself meanwhile. A timer on the member opens it again in any case.
+   * Save the settings that the upgrade must restore, keep a copy of the current snap file, register the staged file
+   * with snapd, and switch to `channel` if it differs. Also block snap store access, so that LXD cannot refresh itself
+   * during the upgrade. A timer on the member unblocks it regardless of the outcome.
    */
   | {
       readonly kind: 'prepare-upgrade';
@@ -77,44 +93,59 @@ export type StepCall =
       readonly channel?: string;
     }
   /**
-   * `snap install --no-wait` of the staged file, then wait until LXD answers, ready or not, at most `waitS`: while others are lower the
-   * change can't end. `settles`: until snapd is at rest, for an LXD that is to fail until its rows are corrected.
+   * Run `snap install --no-wait` on the staged file, then wait up to `waitS` for LXD to respond, whether or not it is
+   * ready. The snapd change cannot finish while other members run an older version. With `settles`, wait for snapd to
+   * be idle instead, because this LXD is expected to fail until the nodes table is corrected.
    */
   | { readonly kind: 'install-staged'; readonly revision: string; readonly waitS: number; readonly settles?: true }
-  /** That LXD goes on answering on this member, and that as many instances run as before it was installed. */
+  /**
+   * Check that LXD keeps responding on this member and that as many instances are running as before the installation.
+   */
   | { readonly kind: 'check-upgraded'; readonly revision: string; readonly waitS: number }
   /**
-   * Open the store, put cohort and hold back as they were, and the channel too where the member does not have `revision`; remove the
-   * staged files. At most `waitS`, as snapd makes one change at a time.
+   * Unblock snap store access, restore the cohort and the refresh hold, and remove the staged files. Also restore the
+   * channel if the member does not have `revision`. Waits up to `waitS`, because snapd runs one change at a time.
    */
   | { readonly kind: 'tidy-upgrade'; readonly revision: string; readonly waitS: number }
-  /** systemctl start --no-block of both sockets and the service. */
+  /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
-  /** Wait until `/internal/ready` says 200, at most `waitS`. `timed`: also report when the API first answered. */
+  /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */
   | { readonly kind: 'await-ready'; readonly waitS: number; readonly timed?: true }
-  /** Wait until every storage pool and network that was available on the member before the upgrade is so again, at most `waitS`. */
+  /**
+   * Wait up to `waitS` until every storage pool and network that was available on the member before the upgrade is
+   * available again.
+   */
   | { readonly kind: 'check-resources'; readonly member: MemberName; readonly waitS: number }
-  /** Through a serving member's API: `cluster.healing_threshold` from `thresholdS` to 0. Another value than these two is a refusal. */
+  /**
+   * Change `cluster.healing_threshold` from `thresholdS` to 0 through an online member's API. The step is refused if
+   * the setting has any other value.
+   */
   | { readonly kind: 'healing-off'; readonly thresholdS: number }
-  /** And from 0 to `thresholdS` again, exactly what it was. */
+  /** Restore `cluster.healing_threshold` from 0 to its original value, `thresholdS`. */
   | { readonly kind: 'healing-back'; readonly thresholdS: number };
 
-export type StepKind = StepCall['kind'];
+export type StepKind = StepParams['kind'];
 
 export interface PlanStep {
-  /** `1-back-up`, `2-write-patch`: the stage's number and the kind. The pair (id, member) is unique in a plan. */
+  /**
+   * The stage number and the step kind, such as `1-back-up` or `2-write-patch`. The pair (id, member) is unique within
+   * a plan.
+   */
   readonly id: string;
   readonly member: MemberName;
-  readonly call: StepCall;
+  readonly call: StepParams;
   readonly effect: StepEffect;
-  /** Upper bound for the whole step in ms, as the member's own `timeout` and as the exec's. */
+  /** Timeout for the whole step in ms. It is enforced both by `timeout` on the member and by the transport. */
   readonly timeoutMs: number;
 }
 
 export interface PlanStage {
-  /** Only in plans from before it was made of the steps. */
+  /** Legacy field. New plans derive the title from their steps. */
   readonly title?: string;
   readonly steps: readonly PlanStep[];
-  /** Set for what may be done only once the end was verified; the verification then goes on and asks for this too. */
+  /**
+   * Set for a stage that may run only after verification has passed. Verification then continues and checks this
+   * stage's effect too.
+   */
   readonly after?: 'verify';
 }

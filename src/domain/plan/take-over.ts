@@ -1,87 +1,94 @@
 /**
- * Taking a cluster over from another installation of Lockstep that is gone: who holds it, what its run had planned, and the observation
- * without what the take-over itself removes, so that one plans for the cluster as it will be then. Pure.
+ * Pure helpers for taking over a cluster from another Lockstep installation that no longer exists. They determine which
+ * runs hold locks and what those runs planned, and they remove those locks from the observation so that the planner
+ * sees the cluster as it will be after the takeover.
  */
-import { foreignMarker } from '../diagnosis/held.ts';
-import { patchMark, requireRunId, type MemberName, type RunId } from '../common/ids.ts';
+import { findForeignLock } from '../diagnosis/held.ts';
+import { buildPatchHeader, requireRunId, type MemberName, type RunId } from '../common/ids.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 
-/** What is found on members of a run. */
-export type TraceCode = 'backup' | 'patch-unread' | 'patch-taken' | 'hold';
+/** Kinds of artifacts that a run can leave on members. */
+export type ArtifactCode = 'backup' | 'patch-unread' | 'patch-taken' | 'hold';
 
-interface Trace {
-  readonly what: TraceCode;
+interface LeftoverArtifact {
+  readonly what: ArtifactCode;
   readonly members: readonly MemberName[];
 }
 
-/** Another installation's run whose marker gives way. */
-export interface TakenOver {
+/** A run of another installation whose lock is preempted. */
+export interface PreemptedRun {
   readonly installation: string;
   readonly run: RunId;
-  /** Who asked for that run, as one word. */
+  /** The requester of that run, as a single token without spaces. */
   readonly by: string;
-  /** On Lockstep's clock, ms; null where it is not known. */
+  /** When the lock was acquired, in ms on Lockstep's clock, or null if unknown. */
   readonly since: number | null;
   readonly until: number;
   readonly members: readonly MemberName[];
-  /** Its strategy, as its marker's neighbour says; null where an older version held it. */
+  /** The run's strategy, read from the file next to its lock file. Null if an older Lockstep version wrote the lock. */
   readonly planned: string | null;
-  /** What `cluster.healing_threshold` was before it, in s; null where that run leaves it alone. */
+  /** The value of `cluster.healing_threshold` before that run, in seconds. Null if the run does not change it. */
   readonly healingS: number | null;
-  /** Text in plans from before. */
-  readonly traces: readonly (string | Trace)[];
+  /** Artifacts that the run left behind. Older plans store them as text. */
+  readonly traces: readonly (string | LeftoverArtifact)[];
 }
 
-/** What a member tells of the run that holds it. */
-export interface HolderTraces {
+/** What one member reports about the run that holds its lock. */
+export interface LockOwnerArtifacts {
   readonly member: MemberName;
   readonly since: number | null;
   readonly planned: string | null;
   readonly healingS: number | null;
-  readonly found: readonly TraceCode[];
+  readonly found: readonly ArtifactCode[];
 }
 
-export function holdersOf({ members }: ClusterObservation, traces: readonly HolderTraces[]): readonly TakenOver[] {
-  const held = members.flatMap((one) => {
-    const marker = one.facts === null ? null : foreignMarker(one.facts.marker);
-    return marker === null ? [] : [{ member: one.member, marker }];
+export function listLockOwners(
+  { members }: ClusterObservation,
+  artifacts: readonly LockOwnerArtifacts[],
+): readonly PreemptedRun[] {
+  const locked = members.flatMap((one) => {
+    const lock = one.facts === null ? null : findForeignLock(one.facts.marker);
+    return lock === null ? [] : [{ member: one.member, marker: lock }];
   });
-  const runs = new Map(held.map(({ marker }) => [`${marker.installation} ${marker.run}`, marker]));
+  const runs = new Map(locked.map(({ marker }) => [`${marker.installation} ${marker.run}`, marker]));
   return [...runs].map(([key, { installation, run, by }]) => {
-    const own = held.filter(({ marker }) => `${marker.installation} ${marker.run}` === key);
+    const own = locked.filter(({ marker }) => `${marker.installation} ${marker.run}` === key);
     const names = own.map(({ member }) => member);
-    const told = traces.filter(({ member }) => names.includes(member));
-    const begun = told.flatMap(({ since }) => since ?? []);
-    const found = [...new Set(told.flatMap((one) => one.found))];
+    const reports = artifacts.filter(({ member }) => names.includes(member));
+    const startTimes = reports.flatMap(({ since }) => since ?? []);
+    const found = [...new Set(reports.flatMap((one) => one.found))];
     return {
       installation,
       run: requireRunId(run),
       by,
-      since: begun.length === 0 ? null : Math.min(...begun),
+      since: startTimes.length === 0 ? null : Math.min(...startTimes),
       until: Math.max(...own.map(({ marker }) => marker.until)),
       members: names,
-      planned: told.find(({ planned }) => planned !== null)?.planned ?? null,
-      healingS: told.find(({ healingS }) => healingS !== null)?.healingS ?? null,
+      planned: reports.find(({ planned }) => planned !== null)?.planned ?? null,
+      healingS: reports.find(({ healingS }) => healingS !== null)?.healingS ?? null,
       traces: found.map((what) => ({
         what,
-        members: told.filter((one) => one.found.includes(what)).map(({ member }) => member),
+        members: reports.filter((one) => one.found.includes(what)).map(({ member }) => member),
       })),
     };
   });
 }
 
-/** As it is once those markers have given way, and the unread patch files of their runs with them. */
-export function withoutHolders(observation: ClusterObservation, holders: readonly TakenOver[]): ClusterObservation {
-  return { ...observation, members: observation.members.map((member) => without(member, holders)) };
+/** Returns the observation as it will be once the preempted runs' lock files and unconsumed patch files are removed. */
+export function withoutPreemptedLocks(
+  observation: ClusterObservation,
+  owners: readonly PreemptedRun[],
+): ClusterObservation {
+  return { ...observation, members: observation.members.map((member) => withoutPreemptedLock(member, owners)) };
 }
 
-function without(member: MemberObservation, holders: readonly TakenOver[]): MemberObservation {
+function withoutPreemptedLock(member: MemberObservation, owners: readonly PreemptedRun[]): MemberObservation {
   const { facts } = member;
-  const marker = facts === null ? null : foreignMarker(facts.marker);
-  const holder = holders.find((one) => one.installation === marker?.installation && one.run === marker.run);
-  if (facts === null || holder === undefined) return member;
+  const lock = facts === null ? null : findForeignLock(facts.marker);
+  const owner = owners.find((one) => one.installation === lock?.installation && one.run === lock.run);
+  if (facts === null || owner === undefined) return member;
   const { leftovers } = facts;
-  const isItsFile = leftovers?.patchGlobal?.split('\n')[0] === patchMark(holder.run);
-  const left = leftovers !== null && isItsFile ? { ...leftovers, patchGlobal: null } : leftovers;
-  return { ...member, facts: { ...facts, marker: null, leftovers: left } };
+  const isOwnersPatch = leftovers?.patchGlobal?.split('\n')[0] === buildPatchHeader(owner.run);
+  const remaining = leftovers !== null && isOwnersPatch ? { ...leftovers, patchGlobal: null } : leftovers;
+  return { ...member, facts: { ...facts, marker: null, leftovers: remaining } };
 }

@@ -1,40 +1,40 @@
-/** What the planner answers, as values. `src/messages/planned.ts` has the sentences. */
-import type { FindingWay } from '../finding/finding.ts';
+/** The planner's result as structured values. `src/messages/planned.ts` formats it for users. */
+import type { FindingRemediation } from '../finding/finding.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Strategy } from '../strategies/index.ts';
-import type { RefusalSays } from '../message-params/refusals/index.ts';
+import type { RefusalParams } from '../message-params/refusals/index.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 
-export interface Next {
-  readonly way: FindingWay;
-  /** The way of a finding, which says it in the same words. */
+export interface RefusalNextStep {
+  readonly way: FindingRemediation;
+  /** The remediation comes from a finding and is displayed with the same wording. */
   readonly isFound: boolean;
 }
 
-export interface Choice {
+export interface StrategyOption {
   readonly strategy: Strategy;
-  /** Null where it could be planned now. */
-  readonly against: RefusalSays | null;
+  /** The first reason that blocks the strategy, or null if it can be planned now. */
+  readonly against: RefusalParams | null;
 }
 
-export type Answer =
+export type PlannerResult =
   | {
       readonly kind: 'plan';
       readonly plan: Plan;
       readonly recommended: boolean;
-      readonly alternatives: readonly Choice[];
+      readonly alternatives: readonly StrategyOption[];
     }
   | {
       readonly kind: 'refusal';
       readonly cluster: ClusterName;
       readonly reasons: readonly Reason[];
-      readonly next: Next;
-      readonly alternatives: readonly Choice[];
+      readonly next: RefusalNextStep;
+      readonly alternatives: readonly StrategyOption[];
     };
 
-/** Empty for a plan. */
-export function refusalCodesOf(answer: Answer): readonly RefusalCode[] {
-  return answer.kind === 'refusal' ? answer.reasons.map(({ code }) => code) : [];
+/** Returns the codes of a refusal, or an empty list for a plan. */
+export function listRefusalCodes(result: PlannerResult): readonly RefusalCode[] {
+  return result.kind === 'refusal' ? result.reasons.map(({ code }) => code) : [];
 }

@@ -1,22 +1,22 @@
 /**
- * Instances that LXD itself will start when it becomes ready (recovery rules, "Before"): what a person would otherwise be surprised
- * by. Owns who is concerned and the bounded lists; unknown is null, never an empty list.
+ * Predicts which instances LXD will start automatically when it becomes ready, so that operators are not surprised. The
+ * lists are limited in length. An unknown result is null, never an empty list.
  */
 import type { AutostartFacts } from '../observation/observation.ts';
-import type { MemberStarts } from '../plan/effects.ts';
+import type { MemberAutostart } from '../plan/effects.ts';
 import type { StrategyRules } from '../strategies/strategy.ts';
-import type { PlannerView, ReachedMember } from '../strategies/shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../strategies/shared/view.ts';
 
-/** Names per member that a plan carries. */
-const MOST_NAMES = 20;
+/** Maximum number of instance names per member that a plan stores. */
+const MAX_NAMES = 20;
 
-/** Null when it could not be read. Members where it starts nothing are left out. */
-export function startsOf(view: PlannerView, rules: StrategyRules): readonly MemberStarts[] | null {
-  const concerned = becomingReady(view, rules);
-  const table = tableOf(view);
-  if (concerned.length === 0) return [];
-  if (table === null || concerned.some(({ facts }) => facts.instances === null)) return null;
-  return concerned.flatMap(({ member, row, facts }) => {
+/** Returns null if the instances could not be read. Members with nothing to start are omitted. */
+export function predictAutostarts(context: PlannerContext, rules: StrategyRules): readonly MemberAutostart[] | null {
+  const affected = listMembersBecomingReady(context, rules);
+  const table = findAutostartTable(context);
+  if (affected.length === 0) return [];
+  if (table === null || affected.some(({ facts }) => facts.instances === null)) return null;
+  return affected.flatMap(({ member, row, facts }) => {
     // LXD starts nothing on an evacuated member.
     if (row?.state === 'evacuated') return [];
     const running = new Set(facts.instances?.running.map(({ name }) => name));
@@ -27,20 +27,29 @@ export function startsOf(view: PlannerView, rules: StrategyRules): readonly Memb
       .map(({ project, name }) => (project === 'default' ? name : `${project}/${name}`));
     if (names.length === 0 && !table.more) return [];
     return [
-      { member, instances: names.slice(0, MOST_NAMES), more: Math.max(0, names.length - MOST_NAMES), cut: table.more },
+      { member, instances: names.slice(0, MAX_NAMES), more: Math.max(0, names.length - MAX_NAMES), cut: table.more },
     ];
   });
 }
 
-/** A daemon that serves on starts nothing; the other strategies leave none serving on, or are refused where one serves. */
-function becomingReady(view: PlannerView, { leavesServing }: StrategyRules): readonly ReachedMember[] {
-  return view.reached.filter(({ phase }) => !leavesServing || phase !== 'serving');
+/**
+ * Lists the members whose daemon becomes ready during the run. A daemon that stays online starts no instances.
+ * Strategies without `keepsMembersOnline` are assumed to leave no daemon online.
+ */
+function listMembersBecomingReady(
+  context: PlannerContext,
+  { keepsMembersOnline }: StrategyRules,
+): readonly ReachedMember[] {
+  return context.reached.filter(({ phase }) => !keepsMembersOnline || phase !== 'serving');
 }
 
-/** The live database before a dump, and of dumps the one whose rows are believed. */
-function tableOf(view: PlannerView): AutostartFacts | null {
-  const known = view.reached.filter(({ facts }) => facts.autostart !== null);
-  const live = known.find(({ facts }) => facts.nodes?.source === 'live');
-  const believed = known.find(({ member }) => member === view.rows?.member);
-  return (live ?? believed ?? known[0])?.facts.autostart ?? null;
+/**
+ * Selects the source of the autostart list. The live database is preferred, then the dump from the member whose nodes
+ * table the diagnosis uses.
+ */
+function findAutostartTable(context: PlannerContext): AutostartFacts | null {
+  const candidates = context.reached.filter(({ facts }) => facts.autostart !== null);
+  const live = candidates.find(({ facts }) => facts.nodes?.source === 'live');
+  const trusted = candidates.find(({ member }) => member === context.rows?.member);
+  return (live ?? trusted ?? candidates[0])?.facts.autostart ?? null;
 }

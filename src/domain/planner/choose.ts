@@ -1,21 +1,26 @@
-/** Which strategy is right now, and why each of the others is not possible. */
-import { STRATEGIES, type Strategy, RULES } from '../strategies/index.ts';
-import type { PlannerView } from '../strategies/shared/view.ts';
-import type { Choice } from './answer.ts';
+/** Selects the recommended strategy and explains why each alternative is not possible. */
+import { STRATEGIES, type Strategy, STRATEGY_RULES } from '../strategies/index.ts';
+import type { PlannerContext } from '../strategies/shared/view.ts';
+import type { StrategyOption } from './answer.ts';
 
-/** What would be planned with no strategy named: stopping daemons and giving a member up is never chosen for somebody. */
-export function recommendedOf(view: PlannerView): Strategy | null {
-  const fits = (strategy: Strategy): boolean => {
-    const { mayBeChosen, against } = RULES[strategy];
-    return mayBeChosen?.(view) === true && against(view).length === 0;
+/**
+ * Returns the strategy to use when the user names none. Stopping daemons or excluding a member is never selected
+ * automatically.
+ */
+export function findRecommendedStrategy(context: PlannerContext): Strategy | null {
+  const isEligible = (strategy: Strategy): boolean => {
+    const { canAutoSelect, findBlockers } = STRATEGY_RULES[strategy];
+    return canAutoSelect?.(context) === true && findBlockers(context).length === 0;
   };
-  return STRATEGIES.find(fits) ?? null;
+  return STRATEGIES.find(isEligible) ?? null;
 }
 
-export function alternativesTo(view: PlannerView, planned: Strategy | null): readonly Choice[] {
-  const others = STRATEGIES.filter((strategy) => strategy !== planned && RULES[strategy].isNoRecovery !== true);
+export function listAlternatives(context: PlannerContext, planned: Strategy | null): readonly StrategyOption[] {
+  const others = STRATEGIES.filter(
+    (strategy) => strategy !== planned && STRATEGY_RULES[strategy].isNotRecovery !== true,
+  );
   return others.map((strategy) => {
-    const [first] = RULES[strategy].against(view);
+    const [first] = STRATEGY_RULES[strategy].findBlockers(context);
     return { strategy, against: first?.says ?? null };
   });
 }

@@ -1,14 +1,14 @@
 /**
- * What diagnosis says of the trouble behind a reason: it has read the log and compared the members, where a guard knows a code. Owns which
- * finding speaks for which code, so that a refusal and the findings beside it never say two things.
+ * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
+ * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
  */
-import type { Finding, FindingWay } from '../finding/finding.ts';
+import type { Finding, FindingRemediation } from '../finding/finding.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
-import type { PlannerView } from '../strategies/shared/view.ts';
+import type { PlannerContext } from '../strategies/shared/view.ts';
 
-const SPEAKS_FOR: Readonly<Partial<Record<RefusalCode, readonly FindingKind[]>>> = {
+const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly FindingKind[]>>> = {
   'crash-loop-other-cause': [
     'crash-loop-other-cause',
     'raft-damaged',
@@ -29,30 +29,30 @@ const SPEAKS_FOR: Readonly<Partial<Record<RefusalCode, readonly FindingKind[]>>>
   'running-differs-from-installed': ['running-differs-from-installed'],
 };
 
-/** The first finding that speaks for this code and does not lead back to a recovery. */
-function speakerFor({ input }: PlannerView, code: RefusalCode): Finding | null {
+/** Returns the first finding that explains the refusal code and whose remediation is not `recover` or `explain`. */
+function findExplainingFinding({ input }: PlannerContext, code: RefusalCode): Finding | null {
   const { findings } = input.diagnosis;
   if (code === 'in-step') {
-    return findings.find(({ severity, way }) => severity !== 'info' && !leadsBack(way.command?.name)) ?? null;
+    return findings.find(({ severity, way }) => severity !== 'info' && !isCircularCommand(way.command?.name)) ?? null;
   }
-  const kinds = SPEAKS_FOR[code] ?? [];
-  return findings.find(({ kind, way }) => kinds.includes(kind) && !leadsBack(way.command?.name)) ?? null;
+  const kinds = FINDINGS_BY_REFUSAL[code] ?? [];
+  return findings.find(({ kind, way }) => kinds.includes(kind) && !isCircularCommand(way.command?.name)) ?? null;
 }
 
-/** `explain` of what was just refused explains nothing more. */
-function leadsBack(command: string | undefined): boolean {
+/** Suggesting `recover` or `explain` after a refused recovery would send the user in a circle. */
+function isCircularCommand(command: string | undefined): boolean {
   return command === 'recover' || command === 'explain';
 }
 
-export function diagnosedWay(view: PlannerView, code: RefusalCode): FindingWay | null {
-  return speakerFor(view, code)?.way ?? null;
+export function findDiagnosedRemediation(context: PlannerContext, code: RefusalCode): FindingRemediation | null {
+  return findExplainingFinding(context, code)?.way ?? null;
 }
 
-/** The reason as the finding gives it, so that both read alike. */
-export function asDiagnosed(view: PlannerView, reasons: readonly Reason[]): readonly Reason[] {
+/** Replaces each reason's message with that of the matching finding, so that both use the same wording. */
+export function withFindingMessages(context: PlannerContext, reasons: readonly Reason[]): readonly Reason[] {
   return reasons.map((reason) => {
     const { code } = reason;
-    const finding = speakerFor(view, code);
+    const finding = findExplainingFinding(context, code);
     if (finding === null) return reason;
     return { code, says: { of: 'finding', finding, as: code === 'in-step' ? 'what-is-wrong' : 'sentence' } };
   });

@@ -1,8 +1,9 @@
 /**
- * Whether another probe a few seconds later could give a different answer. A busy host misses a probe's time limits, and members in a
- * crash loop are often caught between two states. This only decides on probing again: an inconclusive probe never permits a change.
+ * Decides whether another probe a few seconds later could give a different result. A busy host can exceed the probe's
+ * timeouts, and crash-looping members are often caught between two states. The result only triggers another probe: an
+ * inconclusive probe never permits a change.
  */
-import { isWrapper, newestFatal, WAITING_FOR_LEADER } from '../diagnosis/log.ts';
+import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../diagnosis/log.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import type { Finding } from '../finding/finding.ts';
@@ -13,8 +14,8 @@ export interface ProbeResult {
   readonly diagnosis: Diagnosis;
 }
 
-/** Reasons that stand until a person acts, whatever else the probe missed. */
-const LASTING: ReadonlySet<RefusalCode> = new Set([
+/** Refusal reasons that persist until an operator acts, regardless of what else the probe missed. */
+const PERSISTENT_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'auth-failed',
   'host-key-changed',
   'sudo-refused',
@@ -30,10 +31,10 @@ const LASTING: ReadonlySet<RefusalCode> = new Set([
   'raft-damaged',
 ]);
 
-/** Errors of a start that lost its database leader. They say nothing about the member itself. */
+/** Startup errors caused by the loss of the database leader. They do not indicate a problem with the member itself. */
 const LOST_LEADER: ReadonlySet<string> = new Set(['engine_error', ...WAITING_FOR_LEADER]);
 
-/** A daemon that has been starting for less than this is about to serve, wait or fail, in ms. */
+/** A daemon that has been starting for less than this time (ms) is about to come online, wait or fail. */
 const JUST_STARTED_MS = 60_000;
 
 /** Facts are missing although every member accepted the connection. */
@@ -41,10 +42,10 @@ export function isProbeIncomplete({ observation, diagnosis }: ProbeResult): bool
   return !observation.members.some(isInaccessible) && hasGaps({ observation, diagnosis });
 }
 
-/** `codes`: the reasons of the refusal that the planner derived from this probe. */
+/** `codes` are the reasons of the refusal that the planner derived from this probe. */
 export function isRefusalInconclusive(codes: readonly RefusalCode[], result: ProbeResult): boolean {
   const { observation, diagnosis } = result;
-  if (codes.some((code) => LASTING.has(code))) return false;
+  if (codes.some((code) => PERSISTENT_REFUSALS.has(code))) return false;
   if (codes.includes('member-unreachable') && observation.members.some(isInaccessible)) return false;
   const facts = observation.members.flatMap((member) => member.facts ?? []);
   return (
@@ -63,12 +64,18 @@ function hasGaps({ observation, diagnosis }: ProbeResult): boolean {
   );
 }
 
-/** A connection that was cut, or an answer that could not be read, is worth another try; a refused or silent host is not. */
+/**
+ * Whether the host rejected the connection or never responded. A dropped connection or an unparsable response does not
+ * count, because a retry may succeed.
+ */
 function isInaccessible({ reach }: MemberObservation): boolean {
   return reach.kind !== 'answered' && reach.kind !== 'lost' && reach.kind !== 'garbled';
 }
 
-/** A daemon has just started, or enough voters run and nothing says why they have not elected a leader yet. */
+/**
+ * Whether the finding is likely to resolve itself: a daemon has just started, or enough voters are running and no known
+ * problem prevents a leader election.
+ */
 function isSettling(finding: Finding): boolean {
   if (finding.kind === 'daemon-down') {
     return finding.says.of === 'starting' && (finding.says.forMs ?? 0) < JUST_STARTED_MS;
@@ -82,8 +89,8 @@ function hasCrashWithoutCause({ observation, diagnosis }: ProbeResult): boolean 
   );
   return observation.members.some(({ member, facts }) => {
     if (facts === null || !crashing.has(member)) return false;
-    const fatal = newestFatal(facts);
-    return fatal === null || isWrapper(fatal) || LOST_LEADER.has(fatal.pattern);
+    const fatal = findNewestFatal(facts);
+    return fatal === null || isWrapperError(fatal) || LOST_LEADER.has(fatal.pattern);
   });
 }
 

@@ -1,69 +1,80 @@
 /**
- * From a diagnosis to a plan or a refusal: pure. Owns the decision alone; each strategy has its rules. One that was named is planned or
- * refused, never replaced by another.
+ * The planner: a pure function that turns a diagnosis into a plan with numbered stages and steps, or into a refusal.
+ * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
+ * by another.
  */
 import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
-import { type Strategy, RULES } from '../strategies/index.ts';
-import { planFacts } from '../plan/plan-facts.ts';
-import { notNow, type Reason } from '../strategies/shared/reasons.ts';
-import { equalTargets } from '../strategies/shared/targets.ts';
-import { viewOf, type PlannerView, type StrategyInput } from '../strategies/shared/view.ts';
-import type { Verbs } from '../plan/step-type.ts';
-import { noteLxcfs } from '../verification/lxcfs.ts';
-import type { Answer } from './answer.ts';
-import { startsOf } from './autostart.ts';
-import { alternativesTo, recommendedOf } from './choose.ts';
-import { asDiagnosed } from './diagnosed.ts';
-import { wayAfterRefusal } from './next.ts';
-import { numbered } from './steps.ts';
+import { type Strategy, STRATEGY_RULES } from '../strategies/index.ts';
+import { collectPlanFacts } from '../plan/plan-facts.ts';
+import { notApplicable, type Reason } from '../strategies/shared/reasons.ts';
+import { buildCommonBinaryTargets } from '../strategies/shared/targets.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/view.ts';
+import type { StepTraitsByKind } from '../plan/step-type.ts';
+import { captureLxcfs } from '../verification/lxcfs.ts';
+import type { PlannerResult } from './answer.ts';
+import { predictAutostarts } from './autostart.ts';
+import { listAlternatives, findRecommendedStrategy } from './choose.ts';
+import { withFindingMessages } from './diagnosed.ts';
+import { selectRefusalRemediation } from './next.ts';
+import { numberStages } from './steps.ts';
 
 export interface PlanInput extends StrategyInput {
-  /** Named by the operator, or null: the safest that fits. */
+  /** The strategy that the operator requested, or null to select the safest applicable one. */
   readonly strategy: Strategy | null;
 }
 
-export function planRecovery(input: PlanInput, verbs: Verbs): Answer {
-  const view = viewOf(input);
-  const recommended = recommendedOf(view);
-  const wanted = input.strategy ?? recommended;
-  if (typeof input.to === 'string' && (input.strategy === null || !RULES[input.strategy].takesTarget)) {
-    return refuse(view, [notNow({ of: 'target-not-taken' })], recommended);
+export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): PlannerResult {
+  const context = buildPlannerContext(input);
+  const recommended = findRecommendedStrategy(context);
+  const selected = input.strategy ?? recommended;
+  if (typeof input.to === 'string' && (input.strategy === null || !STRATEGY_RULES[input.strategy].acceptsTarget)) {
+    return refuse(context, [notApplicable({ of: 'target-not-taken' })], recommended);
   }
-  if (wanted === null) return refuse(view, RULES['patch-in-place'].against(view), null);
-  const reasons = RULES[wanted].against(view);
-  if (reasons.length > 0) return refuse(view, reasons, recommended);
+  if (selected === null) return refuse(context, STRATEGY_RULES['patch-in-place'].findBlockers(context), null);
+  const reasons = STRATEGY_RULES[selected].findBlockers(context);
+  if (reasons.length > 0) return refuse(context, reasons, recommended);
   return {
     kind: 'plan',
-    plan: planOf(view, wanted, verbs),
-    recommended: wanted === recommended,
-    alternatives: alternativesTo(view, wanted),
+    plan: buildPlan(context, selected, stepTypes),
+    recommended: selected === recommended,
+    alternatives: listAlternatives(context, selected),
   };
 }
 
-/** What the end of a run is held against: the plan's targets, and what lives on the members at this moment. */
-export function baselineOf(input: PlanInput): Baseline {
-  const view = viewOf(input);
-  return baseline(view, input.strategy ?? recommendedOf(view));
+/**
+ * Builds the baseline for verification: the plan's targets, plus the processes and snapd changes currently on the
+ * members.
+ */
+export function captureBaseline(input: PlanInput): Baseline {
+  const context = buildPlannerContext(input);
+  return buildBaseline(context, input.strategy ?? findRecommendedStrategy(context));
 }
 
-function refuse(view: PlannerView, reasons: readonly Reason[], instead: Strategy | null): Answer {
-  const way = wayAfterRefusal(view, { reasons, possible: instead, usual: RULES['patch-in-place'].against(view) });
+function refuse(context: PlannerContext, reasons: readonly Reason[], instead: Strategy | null): PlannerResult {
+  const remediation = selectRefusalRemediation(context, {
+    reasons,
+    possible: instead,
+    defaultBlockers: STRATEGY_RULES['patch-in-place'].findBlockers(context),
+  });
   return {
     kind: 'refusal',
-    cluster: view.input.cluster.name,
-    reasons: asDiagnosed(view, reasons),
-    next: { way, isFound: view.input.diagnosis.findings.some((finding) => finding.way === way) },
-    alternatives: alternativesTo(view, null),
+    cluster: context.input.cluster.name,
+    reasons: withFindingMessages(context, reasons),
+    next: {
+      way: remediation,
+      isFound: context.input.diagnosis.findings.some((finding) => finding.way === remediation),
+    },
+    alternatives: listAlternatives(context, null),
   };
 }
 
-function planOf(view: PlannerView, strategy: Strategy, verbs: Verbs): Plan {
-  const { input } = view;
-  const rules = RULES[strategy];
+function buildPlan(context: PlannerContext, strategy: Strategy, stepTypes: StepTraitsByKind): Plan {
+  const { input } = context;
+  const rules = STRATEGY_RULES[strategy];
   const { keep, olderThanMs } = input.cluster.backups;
-  const givenUp = rules.givenUp?.(view) ?? null;
-  const stages = numbered(verbs, rules.stages(view));
+  const excluded = rules.excludedMember?.(context) ?? null;
+  const stages = numberStages(stepTypes, rules.stages(context));
   const healing = stages
     .flatMap(({ steps }) =>
       steps.map(({ call }) => (call.kind === 'healing-back' || call.kind === 'healing-off' ? call.thresholdS : null)),
@@ -75,27 +86,27 @@ function planOf(view: PlannerView, strategy: Strategy, verbs: Verbs): Plan {
     strategy,
     ...(typeof input.to === 'string' ? { to: input.to } : {}),
     ...(input.undo === undefined || input.undo === null ? {} : { undoes: input.undo }),
-    ...(givenUp === null ? {} : { givenUp }),
-    ...(rules.upgrade === undefined ? {} : { upgrade: rules.upgrade(view) }),
+    ...(excluded === null ? {} : { givenUp: excluded }),
+    ...(rules.upgrade === undefined ? {} : { upgrade: rules.upgrade(context) }),
     ...(healing === undefined ? {} : { healingS: healing }),
-    instancesPolicy: rules.heedsInstances ? input.instances : 'keep',
+    instancesPolicy: rules.canStopInstances ? input.instances : 'keep',
     stages,
-    baseline: baseline(view, strategy),
-    starts: startsOf(view, rules),
-    ...rules.effects(view),
+    baseline: buildBaseline(context, strategy),
+    starts: predictAutostarts(context, rules),
+    ...rules.effects(context),
     around: { keep, olderThanMs },
-    facts: planFacts(input.observation, input.diagnosis),
+    facts: collectPlanFacts(input.observation, input.diagnosis),
   };
 }
 
-function baseline(view: PlannerView, strategy: Strategy | null): Baseline {
+function buildBaseline(context: PlannerContext, strategy: Strategy | null): Baseline {
   return {
-    ...(strategy === null ? equalTargets(view) : RULES[strategy].targets(view)),
-    instances: view.reached.map(({ member, facts }) => ({
+    ...(strategy === null ? buildCommonBinaryTargets(context) : STRATEGY_RULES[strategy].targets(context)),
+    instances: context.reached.map(({ member, facts }) => ({
       member,
       pids: facts.instances?.running.map(({ pid }) => pid) ?? [],
     })),
-    lxcfs: view.reached.flatMap(({ member, facts }) => noteLxcfs(member, facts)),
-    changes: view.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
+    lxcfs: context.reached.flatMap(({ member, facts }) => captureLxcfs(member, facts)),
+    changes: context.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
   };
 }

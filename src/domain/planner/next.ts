@@ -1,154 +1,193 @@
 /**
- * The way forward of a refusal: one act, with the command that can be typed. The first reason decides, since the guards stand in
- * the order in which a person has to clear them. A finding that would send somebody to this refusal leads on by the same act.
+ * Selects the remediation for a refusal: one action, with a command to run. The first reason determines it, because the
+ * guards are ordered the way an operator has to resolve them. A finding whose suggested command would hit the refusal
+ * gets the same remediation.
  */
-import { namesOf } from '../diagnosis/text.ts';
+import { memberNames } from '../diagnosis/text.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { FindingWay } from '../finding/finding.ts';
+import type { FindingRemediation } from '../finding/finding.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
-import { type Strategy, RULES } from '../strategies/index.ts';
-import type { ActSays, Chore } from '../message-params/acts.ts';
-import type { ByHand } from '../message-params/by-hand.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { removeDeadByHand, rollForwardByHand, sqlByHand, startByHand } from '../strategies/shared/by-hand.ts';
-import { diagnosedWay } from './diagnosed.ts';
-import { heldByHand } from '../strategies/shared/guard-held.ts';
+import { type Strategy, STRATEGY_RULES } from '../strategies/index.ts';
+import type { ActionParams, ManualTask } from '../message-params/acts.ts';
+import type { ManualCommandParams } from '../message-params/by-hand.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import {
+  buildManualMemberRemoval,
+  buildManualRollForward,
+  buildManualSql,
+  buildManualStart,
+} from '../strategies/shared/by-hand.ts';
+import { findDiagnosedRemediation } from './diagnosed.ts';
+import { buildManualUnlock } from '../strategies/shared/guard-held.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
-import { inPhase, type PlannerView } from '../strategies/shared/view.ts';
+import { inPhase, type PlannerContext } from '../strategies/shared/view.ts';
 
-export interface Refused {
+export interface RefusalDetails {
   readonly reasons: readonly Reason[];
-  /** The recommended strategy that could be planned now, when another one was named. */
+  /** The recommended strategy, if it can be planned now and the user requested a different one. */
   readonly possible: Strategy | null;
-  /** What stands against the strategy that would be planned by itself, where `reasons` say no more than that another is no choice. */
-  readonly usual: readonly Reason[];
+  /** The blockers of the default strategy. Used when `reasons` only say that the requested strategy does not apply. */
+  readonly defaultBlockers: readonly Reason[];
 }
 
-export function wayAfterRefusal(view: PlannerView, { reasons, possible, usual }: Refused): FindingWay {
-  const cluster = view.input.cluster.name;
+export function selectRefusalRemediation(
+  context: PlannerContext,
+  { reasons, possible, defaultBlockers }: RefusalDetails,
+): FindingRemediation {
+  const cluster = context.input.cluster.name;
   if (possible !== null) {
-    const act: ActSays = { of: 'safe-now', byHand: RULES[possible].byHand?.(view) ?? null };
-    return { act, command: commandTo('recover', cluster, { strategy: possible }) };
+    const action: ActionParams = { of: 'safe-now', byHand: STRATEGY_RULES[possible].manualCommands?.(context) ?? null };
+    return { act: action, command: buildNextCommand('recover', cluster, { strategy: possible }) };
   }
-  const named = reasons.find(isAboutCluster);
-  // No recovery can be planned now, so whoever needs one first is led to what stands against it.
-  const isUsual = named === undefined || named.code === 'recover-first';
-  const first = isUsual ? usual.find(isAboutCluster) : named;
-  if (first === undefined) return { act: { of: 'ask-again' }, command: commandTo('recover', cluster) };
-  const started = isUsual && ASKS_TO_ROLL.has(first.code) ? start(view) : null;
-  return started ?? actFor(view, first) ?? explained(view, 'see-why');
+  const clusterReason = reasons.find(isAboutCluster);
+  // No recovery can be planned now, so a user who must recover first is pointed to whatever blocks the recovery.
+  const useDefaultBlockers = clusterReason === undefined || clusterReason.code === 'recover-first';
+  const first = useDefaultBlockers ? defaultBlockers.find(isAboutCluster) : clusterReason;
+  if (first === undefined) return { act: { of: 'ask-again' }, command: buildNextCommand('recover', cluster) };
+  const startRemediation = useDefaultBlockers && NEEDS_VERSION_CHANGE.has(first.code) ? suggestStart(context) : null;
+  return startRemediation ?? findRemediation(context, first) ?? suggestExplain(context, 'see-why');
 }
 
-type Explained = 'see-why' | 'see-measurement' | 'see-member' | 'decide-version';
+type ExplainAction = 'see-why' | 'see-measurement' | 'see-member' | 'decide-version';
 
-function explained({ input }: PlannerView, of: Explained): FindingWay {
-  return { act: { of }, command: commandTo('explain', input.cluster.name) };
+function suggestExplain({ input }: PlannerContext, of: ExplainAction): FindingRemediation {
+  return { act: { of }, command: buildNextCommand('explain', input.cluster.name) };
 }
 
-/** Something is done elsewhere, then the cluster is read again. */
-function thenRead({ input }: PlannerView, act: ActSays): FindingWay {
-  return { act, command: commandTo('status', input.cluster.name) };
+/** Builds a remediation in which the operator acts outside Lockstep and then runs `status` again. */
+function suggestThenStatus({ input }: PlannerContext, action: ActionParams): FindingRemediation {
+  return { act: action, command: buildNextCommand('status', input.cluster.name) };
 }
 
-/** What is typed on the members themselves. */
-function typed(view: PlannerView, does: ByHand | null): FindingWay | null {
-  return does === null ? null : thenRead(view, { of: 'by-hand', does });
+/** Builds a remediation from commands that the operator runs directly on the members. */
+function suggestManualCommands(
+  context: PlannerContext,
+  commands: ManualCommandParams | null,
+): FindingRemediation | null {
+  return commands === null ? null : suggestThenStatus(context, { of: 'by-hand', does: commands });
 }
 
-/** Members that are stopped are started first: only then they can be brought to one build. */
-const ASKS_TO_ROLL: ReadonlySet<RefusalCode> = new Set(['mixed-binaries', 'roll-forward']);
+/**
+ * Refusals that call for a version change. Stopped members must be started before they can be moved to a common build.
+ */
+const NEEDS_VERSION_CHANGE: ReadonlySet<RefusalCode> = new Set(['mixed-binaries', 'roll-forward']);
 
-/** The others say no more than that the strategy is no choice now. */
+/** Whether the reason describes a cluster problem, as opposed to a strategy that does not apply. */
 function isAboutCluster({ code }: Reason): boolean {
   return code !== 'strategy-not-available';
 }
 
-function actFor(view: PlannerView, { code }: Reason): FindingWay | null {
-  return diagnosedWay(view, code) ?? ACTS[code]?.(view) ?? null;
+function findRemediation(context: PlannerContext, { code }: Reason): FindingRemediation | null {
+  return findDiagnosedRemediation(context, code) ?? REMEDIATION_BUILDERS[code]?.(context) ?? null;
 }
 
-/** Only where `sql-live` may be planned: what its guards refuse is no safer from a person's hand. */
-function liveByHand(view: PlannerView): ByHand | null {
-  return RULES['sql-live'].against(view).length > 0 ? null : sqlByHand(view);
+/** Returns the manual SQL only if `sql-live` could be planned. What its guards refuse is no safer when run by hand. */
+function findManualSql(context: PlannerContext): ManualCommandParams | null {
+  return STRATEGY_RULES['sql-live'].findBlockers(context).length > 0 ? null : buildManualSql(context);
 }
 
-/** By hand where that is safe, else what stands in its way; a member that waits writes its own row within a minute. */
-const setRows: Act = (view) => {
-  const [blocked] = RULES['sql-live'].against(view).filter(isAboutCluster);
-  return blocked === undefined ? (live(view) ?? chore('wait-minute')(view)) : actFor(view, blocked);
+/**
+ * Suggests correcting the rows with manual SQL if that is safe, or else resolving the blocker. A waiting member
+ * rewrites its own row within a minute.
+ */
+const suggestFixRows: RemediationBuilder = (context) => {
+  const [blocked] = STRATEGY_RULES['sql-live'].findBlockers(context).filter(isAboutCluster);
+  return blocked === undefined
+    ? (suggestLiveSql(context) ?? suggestManualTask('wait-minute')(context))
+    : findRemediation(context, blocked);
 };
 
-type Act = (view: PlannerView) => FindingWay | null;
+type RemediationBuilder = (context: PlannerContext) => FindingRemediation | null;
 
-function chore(one: Chore): (view: PlannerView) => FindingWay {
-  return (view) => thenRead(view, { of: 'chore', chore: one });
+function suggestManualTask(task: ManualTask): (context: PlannerContext) => FindingRemediation {
+  return (context) => suggestThenStatus(context, { of: 'chore', chore: task });
 }
 
-const start: Act = (view) => typed(view, startByHand(view));
-const forward: Act = (view) => typed(view, rollForwardByHand(view));
-const live: Act = (view) => typed(view, liveByHand(view));
+const suggestStart: RemediationBuilder = (context) => suggestManualCommands(context, buildManualStart(context));
+const suggestRollForward: RemediationBuilder = (context) =>
+  suggestManualCommands(context, buildManualRollForward(context));
+const suggestLiveSql: RemediationBuilder = (context) => suggestManualCommands(context, findManualSql(context));
 
-const roll: Act = (view) => forward(view) ?? chore('one-revision')(view);
+const suggestAlignVersions: RemediationBuilder = (context) =>
+  suggestRollForward(context) ?? suggestManualTask('one-revision')(context);
 
-const UNREACHED: readonly FindingKind[] = ['host-key-changed', 'auth-failed', 'sudo-refused', 'member-unreachable'];
+const UNREACHABLE_FINDINGS: readonly FindingKind[] = [
+  'host-key-changed',
+  'auth-failed',
+  'sudo-refused',
+  'member-unreachable',
+];
 
-/** Diagnosis knows more of why a member could not be read. */
-function nextOfFinding({ input }: PlannerView, kinds: readonly FindingKind[]): FindingWay | null {
+/**
+ * Returns the remediation of the first finding of one of these kinds. The diagnosis knows in more detail why a member
+ * could not be probed.
+ */
+function findFindingRemediation({ input }: PlannerContext, kinds: readonly FindingKind[]): FindingRemediation | null {
   return input.diagnosis.findings.find(({ kind }) => kinds.includes(kind))?.way ?? null;
 }
 
-const ACTS: Readonly<Partial<Record<RefusalCode, Act>>> = {
-  'held-elsewhere': (view) => typed(view, heldByHand(view)),
-  'marker-unreadable': chore('find-marker'),
-  'in-step': (view) => start(view) ?? thenRead(view, { of: 'nothing' }),
-  'host-key-changed': (view) => nextOfFinding(view, ['host-key-changed']),
-  'auth-failed': (view) => nextOfFinding(view, ['auth-failed']),
-  'sudo-refused': (view) => nextOfFinding(view, ['sudo-refused']),
-  'member-unreachable': (view) => nextOfFinding(view, UNREACHED) ?? chore('reach-member')(view),
-  'mixed-binaries': roll,
-  'roll-forward': roll,
-  'latent-skew': setRows,
-  'schema-newer': chore('forward-to-database'),
-  'schema-inconsistent': chore('one-version'),
-  'local-schema-newer': chore('forward-to-before'),
-  'crossing-tracks': chore('forward-to-track'),
-  'unknown-version': (view) => explained(view, 'see-measurement'),
-  'patch-left-over': chore('move-patch'),
-  'recovery-tarball': chore('move-tarball'),
-  'lxd-debug': chore('move-debug'),
-  'healing-on': (view) => (inPhase(view, 'waiting').length > 0 ? forward(view) : null) ?? chore('bring-back')(view),
-  'disk-low': chore('free-space'),
-  'clock-skew': chore('set-clocks'),
-  'refresh-in-progress': chore('await-snapd'),
-  'quorum-lost': (view) => start(view) ?? chore('start-members')(view),
-  'upgrade-waiting': (view) => forward(view) ?? chore('wait-minute')(view),
-  'self-healing-version': (view) => start(view) ?? chore('wait-minute')(view),
-  'somebody-serves': (view) => live(view) ?? typed(view, removeDeadByHand(view)) ?? setRows(view),
-  'member-not-dead': (view) => nextOfFinding(view, UNREACHED) ?? explained(view, 'see-member'),
-  'several-odd-rows': chore('bring-back-or-follow'),
-  'running-differs-from-installed': (view) => explained(view, 'decide-version'),
-  'probe-incomplete': chore('wait-seconds'),
-  'nobody-crash-loops': (view) => start(view) ?? chore('wait-minute')(view),
+const REMEDIATION_BUILDERS: Readonly<Partial<Record<RefusalCode, RemediationBuilder>>> = {
+  'held-elsewhere': (context) => suggestManualCommands(context, buildManualUnlock(context)),
+  'marker-unreadable': suggestManualTask('find-marker'),
+  'in-step': (context) => suggestStart(context) ?? suggestThenStatus(context, { of: 'nothing' }),
+  'host-key-changed': (context) => findFindingRemediation(context, ['host-key-changed']),
+  'auth-failed': (context) => findFindingRemediation(context, ['auth-failed']),
+  'sudo-refused': (context) => findFindingRemediation(context, ['sudo-refused']),
+  'member-unreachable': (context) =>
+    findFindingRemediation(context, UNREACHABLE_FINDINGS) ?? suggestManualTask('reach-member')(context),
+  'mixed-binaries': suggestAlignVersions,
+  'roll-forward': suggestAlignVersions,
+  'latent-skew': suggestFixRows,
+  'schema-newer': suggestManualTask('forward-to-database'),
+  'schema-inconsistent': suggestManualTask('one-version'),
+  'local-schema-newer': suggestManualTask('forward-to-before'),
+  'crossing-tracks': suggestManualTask('forward-to-track'),
+  'unknown-version': (context) => suggestExplain(context, 'see-measurement'),
+  'patch-left-over': suggestManualTask('move-patch'),
+  'recovery-tarball': suggestManualTask('move-tarball'),
+  'lxd-debug': suggestManualTask('move-debug'),
+  'healing-on': (context) =>
+    (inPhase(context, 'waiting').length > 0 ? suggestRollForward(context) : null) ??
+    suggestManualTask('bring-back')(context),
+  'disk-low': suggestManualTask('free-space'),
+  'clock-skew': suggestManualTask('set-clocks'),
+  'refresh-in-progress': suggestManualTask('await-snapd'),
+  'quorum-lost': (context) => suggestStart(context) ?? suggestManualTask('start-members')(context),
+  'upgrade-waiting': (context) => suggestRollForward(context) ?? suggestManualTask('wait-minute')(context),
+  'self-healing-version': (context) => suggestStart(context) ?? suggestManualTask('wait-minute')(context),
+  'somebody-serves': (context) =>
+    suggestLiveSql(context) ??
+    suggestManualCommands(context, buildManualMemberRemoval(context)) ??
+    suggestFixRows(context),
+  'member-not-dead': (context) =>
+    findFindingRemediation(context, UNREACHABLE_FINDINGS) ?? suggestExplain(context, 'see-member'),
+  'several-odd-rows': suggestManualTask('bring-back-or-follow'),
+  'running-differs-from-installed': (context) => suggestExplain(context, 'decide-version'),
+  'probe-incomplete': suggestManualTask('wait-seconds'),
+  'nobody-crash-loops': (context) => suggestStart(context) ?? suggestManualTask('wait-minute')(context),
   'confirm-stop': ({ input: { cluster } }) => ({
     act: { of: 'keep-running' },
-    command: commandTo('recover', cluster.name, { strategy: 'stop-patch-start', instances: 'keep' }),
+    command: buildNextCommand('recover', cluster.name, { strategy: 'stop-patch-start', instances: 'keep' }),
   }),
-  'stop-unsafe': (view) => {
-    const strategy = inPhase(view, 'stopped').length > 0 ? 'stop-patch-start' : 'patch-in-place';
-    return { act: { of: 'other-plan' }, command: commandTo('recover', view.input.cluster.name, { strategy }) };
+  'stop-unsafe': (context) => {
+    const strategy = inPhase(context, 'stopped').length > 0 ? 'stop-patch-start' : 'patch-in-place';
+    return {
+      act: { of: 'other-plan' },
+      command: buildNextCommand('recover', context.input.cluster.name, { strategy }),
+    };
   },
-  'crash-loop-other-cause': (view) =>
-    thenRead(view, { of: 'read-log', members: namesOf(inPhase(view, 'crash-looping', 'waiting')) }),
-  'member-pending': chore('end-join'),
-  'own-row-missing': chore('check-addresses'),
-  'raft-damaged': chore('follow-guide'),
-  'inventory-mismatch': chore('name-members'),
-  'extension-bump-env': chore('end-bump'),
-  'not-clustered': chore('check-host'),
-  'lxd-missing': chore('check-host'),
-  'base-missing': chore('bring-snaps'),
-  'snapd-too-old': chore('bring-snaps'),
-  'local-buckets': chore('move-buckets'),
-  'zfs-unsupported': chore('update-zfs'),
-  'certificate-expired': chore('renew-certificate'),
+  'crash-loop-other-cause': (context) =>
+    suggestThenStatus(context, { of: 'read-log', members: memberNames(inPhase(context, 'crash-looping', 'waiting')) }),
+  'member-pending': suggestManualTask('end-join'),
+  'own-row-missing': suggestManualTask('check-addresses'),
+  'raft-damaged': suggestManualTask('follow-guide'),
+  'inventory-mismatch': suggestManualTask('name-members'),
+  'extension-bump-env': suggestManualTask('end-bump'),
+  'not-clustered': suggestManualTask('check-host'),
+  'lxd-missing': suggestManualTask('check-host'),
+  'base-missing': suggestManualTask('bring-snaps'),
+  'snapd-too-old': suggestManualTask('bring-snaps'),
+  'local-buckets': suggestManualTask('move-buckets'),
+  'zfs-unsupported': suggestManualTask('update-zfs'),
+  'certificate-expired': suggestManualTask('renew-certificate'),
 };

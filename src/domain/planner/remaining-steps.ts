@@ -1,25 +1,26 @@
 /**
- * Whether the remaining steps of a partly executed plan still fit the cluster. Planning again cannot answer that, because the run has
- * changed the cluster itself. So the plan's facts are compared with a fresh probe, allowing for what its own steps explain.
+ * Checks whether the remaining steps of a partially executed plan are still valid for the cluster. Replanning cannot
+ * answer this, because the run has already changed the cluster. Instead, the plan's facts are compared with a fresh
+ * probe, ignoring differences that the run's own steps explain.
  */
 import type { MemberAssessment } from '../diagnosis/types.ts';
-import { changedFacts, factsOf, planFacts } from '../plan/plan-facts.ts';
+import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
 import type { PatchParams, StepKind } from '../plan/step.ts';
 import type { Run } from '../run/run.ts';
-import { type RunStep, stepsOf } from '../run/steps.ts';
-import type { MisfitSays } from '../message-params/misfit.ts';
+import { type RunStep, listRunSteps } from '../run/steps.ts';
+import type { StepMismatchParams } from '../message-params/misfit.ts';
 import type { PlanFact } from '../message-params/plan-fact.ts';
 import type { ProbeResult } from './inconclusive.ts';
 
-interface Situation extends ProbeResult {
+interface RemainingStepsContext extends ProbeResult {
   readonly run: Run;
   readonly steps: readonly RunStep[];
-  /** Without a member that the plan gives up. */
+  /** The cluster's members, except a dead member that the plan excludes. */
   readonly members: readonly MemberAssessment[];
   readonly isLeaseLost: boolean;
 }
 
-/** No step changes these. */
+/** Facts that no step changes. */
 const FIXED_FACTS: ReadonlySet<PlanFact['of']> = new Set([
   'address',
   'architecture',
@@ -29,28 +30,31 @@ const FIXED_FACTS: ReadonlySet<PlanFact['of']> = new Set([
   'lxd-debug',
   'rows',
 ]);
-/** Only a step that installs another revision changes these. */
+/** Facts that change only when a step installs another revision. */
 const BUILD_FACTS: ReadonlySet<PlanFact['of']> = new Set(['build', 'extensions', 'schema', 'extension-names']);
 
 const INSTALLS: ReadonlySet<StepKind> = new Set(['refresh', 'install-staged']);
 const STOPS: ReadonlySet<StepKind> = new Set(['stop-serving', 'stop-not-ready', 'stop-plain']);
 
-/** Null if the steps fit. `isLeaseLost`: another installation or an operator may have changed the cluster since the last step. */
-export function findMisfit(
+/**
+ * Returns the first mismatch, or null if the remaining steps are still valid. `isLeaseLost` means that another
+ * installation or an operator may have changed the cluster since the last step.
+ */
+export function findPlanMismatch(
   run: Run,
   probe: ProbeResult,
   { isLeaseLost }: { readonly isLeaseLost: boolean },
-): MisfitSays | null {
+): StepMismatchParams | null {
   const members = probe.diagnosis.members.filter(({ member }) => member !== run.plan.givenUp?.member);
-  const situation = { ...probe, run, steps: stepsOf(run), members, isLeaseLost };
-  return checkMembers(situation) ?? checkFacts(situation) ?? checkRevisions(situation) ?? checkPatch(situation);
+  const context = { ...probe, run, steps: listRunSteps(run), members, isLeaseLost };
+  return checkMembers(context) ?? checkFacts(context) ?? checkRevisions(context) ?? checkPatch(context);
 }
 
 /**
- * Under an unbroken lease the run may continue without a member that has failed, or the others could never be started again. That
- * member's own steps then fail or are marked as done by an approver.
+ * While the lease is intact, the run may continue without an unreachable member. Otherwise the other members could
+ * never be restarted. The steps on the unreachable member then fail, or an approver marks them as done.
  */
-function checkMembers({ members, isLeaseLost }: Situation): MisfitSays | null {
+function checkMembers({ members, isLeaseLost }: RemainingStepsContext): StepMismatchParams | null {
   const unreachable = members.find(({ reachable }) => !reachable);
   if (unreachable !== undefined && (isLeaseLost || !members.some(({ reachable }) => reachable))) {
     return { of: 'unreachable', member: unreachable.member };
@@ -59,34 +63,42 @@ function checkMembers({ members, isLeaseLost }: Situation): MisfitSays | null {
   return unknown === undefined ? null : { of: 'unknown-build', member: unknown.member };
 }
 
-function checkFacts({ run, steps, observation, diagnosis }: Situation): MisfitSays | null {
-  const moving = new Set<string>(steps.filter(({ call }) => INSTALLS.has(call.kind)).map(({ member }) => member));
-  const expected = factsOf(run.plan).filter(
-    ({ of, about }) => FIXED_FACTS.has(of) || (BUILD_FACTS.has(of) && !moving.has(about)),
+function checkFacts({ run, steps, observation, diagnosis }: RemainingStepsContext): StepMismatchParams | null {
+  const changingMembers = new Set<string>(
+    steps.filter(({ call }) => INSTALLS.has(call.kind)).map(({ member }) => member),
   );
-  const [changed] = changedFacts(expected, planFacts(observation, diagnosis));
+  const expected = getStoredFacts(run.plan).filter(
+    ({ of, about }) => FIXED_FACTS.has(of) || (BUILD_FACTS.has(of) && !changingMembers.has(about)),
+  );
+  const [changed] = listChangedFacts(expected, collectPlanFacts(observation, diagnosis));
   return changed === undefined ? null : { of: 'fact', ...changed };
 }
 
-/** A member that the plan moves has the target revision, or still its original one if its step is not done. */
-function checkRevisions({ run, steps, members }: Situation): MisfitSays | null {
+/**
+ * A member whose version the plan changes must have the target revision, or its original revision if its step is not
+ * done yet.
+ */
+function checkRevisions({ run, steps, members }: RemainingStepsContext): StepMismatchParams | null {
   for (const { call, member, record } of steps) {
     if (call.kind !== 'refresh' && call.kind !== 'install-staged') continue;
     const found = members.find((one) => one.member === member)?.revision ?? null;
     if (found === null || found === call.revision) continue;
     if (record.state === 'done') return { of: 'revision', member, expected: call.revision, found };
-    // Ending a stuck change makes snapd go back to a revision that the plan does not know.
+    // Aborting a stuck change makes snapd revert to a revision that the plan does not know.
     if (steps.some((step) => step.member === member && step.call.kind === 'end-change')) continue;
-    const build = factsOf(run.plan).find((fact) => fact.of === 'build' && fact.about === member);
+    const build = getStoredFacts(run.plan).find((fact) => fact.of === 'build' && fact.about === member);
     const original = build?.of === 'build' ? build.is.revision : null;
     if (found !== original) return { of: 'revision', member, expected: original ?? call.revision, found };
   }
   return null;
 }
 
-/** A patch file runs at LXD's next start. On a cluster that does not need it, it would cause the outage that it is meant to end. */
-function checkPatch(situation: Situation): MisfitSays | null {
-  const { steps, members, isLeaseLost } = situation;
+/**
+ * Checks that the patch is still needed. LXD applies a patch file at its next start, and on a cluster that does not
+ * need it the patch would cause the downtime that it is meant to fix.
+ */
+function checkPatch(context: RemainingStepsContext): StepMismatchParams | null {
+  const { steps, members, isLeaseLost } = context;
   const writes = steps.filter(({ call }) => call.kind === 'write-patch');
   const call = writes[0]?.call;
   if (call?.kind !== 'write-patch' || hasRemaining(steps, INSTALLS)) return null;
@@ -96,13 +108,16 @@ function checkPatch(situation: Situation): MisfitSays | null {
     if (found !== expected) return { of: 'extensions', member, expected, found };
   }
   if (writes.every(({ record }) => record.state === 'done')) return null;
-  // The run's own file explains corrected rows and serving members.
+  // This run's own patch file explains any corrected rows and online members.
   if (!isLeaseLost && writes.some(({ record }) => record.state !== 'pending' && record.state !== 'failed')) return null;
   const serving = hasRemaining(steps, STOPS) ? undefined : members.find(({ phase }) => phase === 'serving');
-  return serving === undefined ? checkRows(situation, call.patch) : { of: 'serving', member: serving.member };
+  return serving === undefined ? checkRows(context, call.patch) : { of: 'serving', member: serving.member };
 }
 
-function checkRows({ diagnosis }: Situation, { rowIds, oldCounts }: PatchParams): MisfitSays | null {
+function checkRows(
+  { diagnosis }: RemainingStepsContext,
+  { rowIds, oldCounts }: PatchParams,
+): StepMismatchParams | null {
   if (diagnosis.rows === null) return { of: 'rows-unknown' };
   const { rows } = diagnosis.rows;
   const isUnchanged = rowIds.every((id) => rows.some((row) => row.id === id && oldCounts.includes(row.apiExtensions)));

@@ -1,52 +1,68 @@
 /**
- * What stands before a recovery that a finding would send somebody to: the planner itself is asked, so that no finding names a command
- * that is refused for a reason which is known already.
+ * Checks each recovery that a finding suggests against the planner, so that no finding suggests a command that is
+ * already known to be refused.
  */
-import type { Finding, FindingWay } from '../finding/finding.ts';
-import { type Strategy, STRATEGIES, RULES } from '../strategies/index.ts';
-import { wayAfterRefusal } from './next.ts';
+import type { Finding, FindingRemediation } from '../finding/finding.ts';
+import { type Strategy, STRATEGIES, STRATEGY_RULES } from '../strategies/index.ts';
+import { selectRefusalRemediation } from './next.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
-import { recommendedOf } from './choose.ts';
-import { viewOf, type PlannerView, type StrategyInput } from '../strategies/shared/view.ts';
+import { findRecommendedStrategy } from './choose.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/view.ts';
 
-type Seen = Pick<StrategyInput, 'observation' | 'diagnosis' | 'releases'>;
+type RemediationInput = Pick<StrategyInput, 'observation' | 'diagnosis' | 'releases'>;
 
-/** No plan is made of it, only reasons against one, and none of them lies in what becomes of old back-ups. */
+/** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
 const NO_PRUNING = { keep: 0, olderThanMs: 0 };
 
-/** The findings, each with a way that can be gone now. */
-export function withOpenWays(seen: Seen): readonly Finding[] {
-  const cluster = { name: seen.observation.cluster, backups: NO_PRUNING };
-  return seen.diagnosis.findings.map((finding) => {
+/** Returns the findings, with each blocked remediation replaced by one that can be followed now. */
+export function resolveRemediations(snapshot: RemediationInput): readonly Finding[] {
+  const cluster = { name: snapshot.observation.cluster, backups: NO_PRUNING };
+  return snapshot.diagnosis.findings.map((finding) => {
     const { command } = finding.way;
     if (command?.name !== 'recover') return finding;
     const strategy = STRATEGIES.find((one) => one === command.options['strategy']) ?? null;
     const to = typeof command.options['to'] === 'string' ? command.options['to'] : null;
-    const view = viewOf({ ...seen, cluster, to, instances: 'keep', confirmStop: 'at-approval', run: null });
-    return { ...finding, way: leadingOn(finding.way, wayPast(view, strategy)) };
+    const context = buildPlannerContext({
+      ...snapshot,
+      cluster,
+      to,
+      instances: 'keep',
+      confirmStop: 'at-approval',
+      run: null,
+    });
+    return { ...finding, way: applyReplacement(finding.way, findBlockerRemediation(context, strategy)) };
   });
 }
 
-/** To another recovery than was meant it is the same act, and what was only to be shown is only shown. */
-function leadingOn(meant: FindingWay, past: FindingWay | null): FindingWay {
-  if (past === null) return meant;
-  if (past.command?.name !== 'recover') return past;
-  const isShown = meant.command?.options['dry-run'] === true;
-  const options = { ...past.command.options, ...(isShown ? ({ 'dry-run': true } as const) : {}) };
-  return { act: meant.act, command: { ...past.command, options } };
+/**
+ * Applies the replacement remediation, if any. If it is just a different recovery, the original action and its
+ * `--dry-run` option are kept.
+ */
+function applyReplacement(original: FindingRemediation, replacement: FindingRemediation | null): FindingRemediation {
+  if (replacement === null) return original;
+  if (replacement.command?.name !== 'recover') return replacement;
+  const isDryRun = original.command?.options['dry-run'] === true;
+  const options = { ...replacement.command.options, ...(isDryRun ? ({ 'dry-run': true } as const) : {}) };
+  return { act: original.act, command: { ...replacement.command, options } };
 }
 
-/** Null where it would be planned. */
-function wayPast(view: PlannerView, named: Strategy | null): FindingWay | null {
-  const recommended = recommendedOf(view);
-  const usual = RULES['patch-in-place'].against(view);
-  const reasons = named === null && recommended !== null ? [] : RULES[named ?? 'patch-in-place'].against(view);
+/** Returns the remediation for whatever blocks the strategy, or null if the strategy can be planned. */
+function findBlockerRemediation(context: PlannerContext, requested: Strategy | null): FindingRemediation | null {
+  const recommended = findRecommendedStrategy(context);
+  const defaultBlockers = STRATEGY_RULES['patch-in-place'].findBlockers(context);
+  const reasons =
+    requested === null && recommended !== null
+      ? []
+      : STRATEGY_RULES[requested ?? 'patch-in-place'].findBlockers(context);
   if (reasons.length === 0) return null;
-  return wayOfKind(view, reasons) ?? wayAfterRefusal(view, { reasons, possible: recommended, usual });
+  return (
+    findRemediationByKind(context, reasons) ??
+    selectRefusalRemediation(context, { reasons, possible: recommended, defaultBlockers })
+  );
 }
 
-/** A finding of the same kind as the first reason knows best what to do about it. */
-function wayOfKind({ input }: PlannerView, [first]: readonly Reason[]): FindingWay | null {
+/** Prefers the remediation of a finding whose kind matches the first blocker, because it is the most specific. */
+function findRemediationByKind({ input }: PlannerContext, [first]: readonly Reason[]): FindingRemediation | null {
   const code: string | undefined = first?.code;
   const found = input.diagnosis.findings.find(({ kind, way }) => kind === code && way.command?.name !== 'recover');
   return found?.way ?? null;

@@ -1,74 +1,80 @@
 /**
- * Whether an approved plan is still the one for the cluster: planned anew, it has the same steps, for the same reason, and nothing
- * speaks against it. Owns that comparison, and names one thing that changed. How long a step may take is no part of it.
+ * Checks that an approved plan is still valid: its facts are unchanged, and replanning produces the same steps without
+ * a refusal. Otherwise one difference is reported. Step timeouts are ignored in the comparison.
  */
 import { canonicalJson } from '../common/canonical.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PlanStep } from '../plan/step.ts';
-import { changedFacts, factsOf, planFacts } from '../plan/plan-facts.ts';
-import type { ChangedSays } from '../message-params/changed.ts';
-import type { Verbs } from '../plan/step-type.ts';
-import type { Answer } from './answer.ts';
+import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
+import type { PlanChangeParams } from '../message-params/changed.ts';
+import type { StepTraitsByKind } from '../plan/step-type.ts';
+import type { PlannerResult } from './answer.ts';
 import { planRecovery, type PlanInput } from './index.ts';
 
-export type Holding =
+export type RevalidationResult =
   | { readonly kind: 'holds' }
   | {
       readonly kind: 'changed';
-      readonly what: ChangedSays;
-      /** Another look could say otherwise: a member that fails and starts again looks like this at one moment and like that at the next. */
-      readonly mayBlur: boolean;
+      readonly what: PlanChangeParams;
+      /**
+       * Another probe could give a different result, because a crash-looping member changes state from one probe to the
+       * next.
+       */
+      readonly mayBeTransient: boolean;
     };
 
 const FROM_DATABASE: ReadonlySet<string> = new Set(['row', 'rows', 'database-schema', 'healing']);
 
-/** The dumps of crash-looping members alternate between the present state and their last raft snapshot. */
-export function mayBeOutdated(diagnosis: Diagnosis): boolean {
-  return diagnosis.rows?.source === 'disk' && isRestless(diagnosis);
+/**
+ * Whether the rows may be stale. Database dumps from crash-looping members alternate between the current state and
+ * their last Raft snapshot.
+ */
+export function mayRowsBeStale(diagnosis: Diagnosis): boolean {
+  return diagnosis.rows?.source === 'disk' && hasUnstableMember(diagnosis);
 }
 
-/** `input` is the question that the plan once answered, put to what is seen now. */
-export function stillHolds(approved: Plan, input: PlanInput, verbs: Verbs): Holding {
+/** `input` must combine the plan's original request with a fresh probe. */
+export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: StepTraitsByKind): RevalidationResult {
   const { observation, diagnosis } = input;
-  const [changed] = changedFacts(factsOf(approved), planFacts(observation, diagnosis));
+  const [changed] = listChangedFacts(getStoredFacts(approved), collectPlanFacts(observation, diagnosis));
   if (changed !== undefined) {
-    const mayBlur = FROM_DATABASE.has(changed.was.of) && mayBeOutdated(diagnosis);
-    return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBlur };
+    const mayBeTransient = FROM_DATABASE.has(changed.was.of) && mayRowsBeStale(diagnosis);
+    return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBeTransient };
   }
-  const what = differenceTo(approved, planRecovery({ ...input, approved }, verbs));
-  return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBlur: isRestless(diagnosis) };
+  const what = findPlanDifference(approved, planRecovery({ ...input, approved }, stepTypes));
+  return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBeTransient: hasUnstableMember(diagnosis) };
 }
 
-function differenceTo(approved: Plan, answer: Answer): ChangedSays | null {
-  if (answer.kind === 'refusal') {
-    const [first] = answer.reasons;
+function findPlanDifference(approved: Plan, result: PlannerResult): PlanChangeParams | null {
+  if (result.kind === 'refusal') {
+    const [first] = result.reasons;
     if (first === undefined) throw new Error('a refusal without a reason');
     return { of: 'refused', says: first.says };
   }
   const before = stepsByKey(approved);
-  const now = stepsByKey(answer.plan);
+  const now = stepsByKey(result.plan);
   const added = [...now].find(([key]) => !before.has(key))?.[1];
-  if (added !== undefined) return differing('added', answer.plan, added);
-  const gone = [...before].find(([key]) => !now.has(key))?.[1];
-  return gone === undefined ? null : differing('gone', approved, gone);
+  if (added !== undefined) return buildStepDifference('added', result.plan, added);
+  const removed = [...before].find(([key]) => !now.has(key))?.[1];
+  return removed === undefined ? null : buildStepDifference('gone', approved, removed);
 }
 
-function differing(of: 'added' | 'gone', { strategy }: Plan, { call, member }: PlanStep): ChangedSays {
+function buildStepDifference(of: 'added' | 'gone', { strategy }: Plan, { call, member }: PlanStep): PlanChangeParams {
   return { of, strategy, call, member };
 }
 
-/** What each step does, where and in which stage → the step. */
+/** Indexes the steps by stage, member and parameters. */
 function stepsByKey({ stages }: Plan): ReadonlyMap<string, PlanStep> {
   const steps = stages.flatMap((stage) => stage.steps);
-  return new Map(steps.map((step) => [`${step.id}@${step.member} ${canonicalJson(withoutTimes(step))}`, step]));
+  return new Map(steps.map((step) => [`${step.id}@${step.member} ${canonicalJson(withoutTimeouts(step))}`, step]));
 }
 
-function withoutTimes({ call }: PlanStep): object {
+function withoutTimeouts({ call }: PlanStep): object {
   return { ...call, waitS: undefined };
 }
 
-/** Somebody neither serves nor rests. */
-function isRestless({ members }: Diagnosis): boolean {
+/** Whether any member is neither online nor stopped. */
+function hasUnstableMember({ members }: Diagnosis): boolean {
   return members.some(({ phase }) => phase !== 'serving' && phase !== 'stopped');
 }

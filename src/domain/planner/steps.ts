@@ -1,26 +1,29 @@
-/** From drafts of stages to numbered stages and steps. What a repetition would do, and how long each may take, is the verb's to say. */
-import type { PlanStage, PlanStep, StepCall } from '../plan/step.ts';
-import type { VerbFacts, Verbs } from '../plan/step-type.ts';
+/** Converts stage drafts to numbered stages and steps. Each step type defines its own retry semantics and timeout. */
+import type { PlanStage, PlanStep, StepParams } from '../plan/step.ts';
+import type { StepTraits, StepTraitsByKind } from '../plan/step-type.ts';
 import type { StageDraft } from '../strategies/shared/drafts.ts';
 import type { ReachedMember } from '../strategies/shared/view.ts';
 
-/** Empty stages fall away before the numbers are given. */
-export function numbered(verbs: Verbs, drafts: readonly StageDraft[]): readonly PlanStage[] {
+/**
+ * Converts stage drafts to numbered stages, dropping empty stages first. Each step gets its retry semantics and timeout
+ * from its step type.
+ */
+export function numberStages(stepTypes: StepTraitsByKind, drafts: readonly StageDraft[]): readonly PlanStage[] {
   return drafts
     .filter(({ members }) => members.length > 0)
-    .map(({ members, callFor, after }, index) => ({
-      steps: members.map((member) => stepOf(verbs, index + 1, member, callFor(member))),
+    .map(({ members, paramsFor, after }, index) => ({
+      steps: members.map((member) => buildStep(stepTypes, index + 1, member, paramsFor(member))),
       ...(after === undefined ? {} : { after }),
     }));
 }
 
-function stepOf(verbs: Verbs, stage: number, member: ReachedMember, call: StepCall): PlanStep {
-  const verb: VerbFacts = verbs[call.kind];
+function buildStep(stepTypes: StepTraitsByKind, stage: number, member: ReachedMember, params: StepParams): PlanStep {
+  const stepType: StepTraits = stepTypes[params.kind];
   return {
-    id: `${stage}-${call.kind}`,
+    id: `${stage}-${params.kind}`,
     member: member.member,
-    call,
-    effect: verb.effect,
-    timeoutMs: verb.timeoutMs(call, member),
+    call: params,
+    effect: stepType.effect,
+    timeoutMs: stepType.timeoutMs(params, member),
   };
 }

@@ -1,43 +1,51 @@
 /**
- * What the approvals of a run are worth now: those count whose givers could give them at this moment, each person once, however many
- * accounts the configuration has linked since. Pure.
+ * Determines which approvals of a run are still valid. An approval counts only if its approver could still give it now.
+ * Each person counts once, even if the configuration has since linked several of their accounts. All functions are
+ * pure.
  */
 import type { ClusterConfig } from '../observation/cluster.ts';
 import type { Person } from './person.ts';
-import { approvalAction, authorise, identityOf } from './policy.ts';
+import { getApprovalAction, authorize, getCanonicalPrincipal } from './policy.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import type { ApprovalStatus } from '../run/admission.ts';
-import type { LapsedSays, LapsedWhy } from '../message-params/access.ts';
+import type { InvalidApprovalParams, InvalidationReason } from '../message-params/access.ts';
 
-export interface Given {
+export interface GivenApproval {
   readonly record: ApprovalRecord;
-  /** As the platform describes who gave it now; null where that was never kept: then it counts as it did. */
+  /**
+   * The approver as the platform currently describes them. Null if those details were never saved, in which case the
+   * approval remains valid.
+   */
   readonly person: Person | null;
-  /** The platform could not confirm the person's groups, so `person` has none. */
+  /** The platform could not confirm the approver's groups, so `person` has none. */
   readonly isUnconfirmed?: boolean;
 }
 
-export interface Lapsed {
+export interface InvalidatedApproval {
   readonly record: ApprovalRecord;
-  readonly says: LapsedSays;
+  readonly says: InvalidApprovalParams;
 }
 
-export interface Standing {
+export interface ApprovalValidity {
   readonly counting: readonly ApprovalRecord[];
-  readonly lapsed: readonly Lapsed[];
+  readonly lapsed: readonly InvalidatedApproval[];
 }
 
-type Judged = Pick<Run, 'plan' | 'requestedBy'>;
+type RunUnderApproval = Pick<Run, 'plan' | 'requestedBy'>;
 
-export function standingOf(cluster: ClusterConfig, run: Judged, given: readonly Given[]): Standing {
+export function evaluateApprovals(
+  cluster: ClusterConfig,
+  run: RunUnderApproval,
+  approvals: readonly GivenApproval[],
+): ApprovalValidity {
   const counting: ApprovalRecord[] = [];
-  const lapsed: Lapsed[] = [];
+  const lapsed: InvalidatedApproval[] = [];
   const people = new Set<string>();
-  for (const one of given) {
-    const { record } = one;
+  for (const approval of approvals) {
+    const { record } = approval;
     if (record.decision !== 'approve') continue;
-    const identity = identityOf(cluster, record.by);
-    const why = whyNot(cluster, run, one) ?? (people.has(identity) ? 'same-person' : null);
+    const identity = getCanonicalPrincipal(cluster, record.by);
+    const why = findInvalidationReason(cluster, run, approval) ?? (people.has(identity) ? 'same-person' : null);
     if (why === null) counting.push(record);
     else lapsed.push({ record, says: { by: record.describedAs, why, cluster: cluster.name } });
     if (why === null) people.add(identity);
@@ -45,17 +53,21 @@ export function standingOf(cluster: ClusterConfig, run: Judged, given: readonly 
   return { counting, lapsed };
 }
 
-export function approvalStatusOf(cluster: ClusterConfig, { counting, lapsed }: Standing): ApprovalStatus {
+export function toApprovalStatus(cluster: ClusterConfig, { counting, lapsed }: ApprovalValidity): ApprovalStatus {
   const isBreakGlass = counting.some(({ reason }) => reason !== null);
   const { required } = cluster.approvals;
   if (isBreakGlass || counting.length >= required) return { shortfall: null, isBreakGlass };
   return { shortfall: { lapsed: lapsed.map(({ says }) => says), counting: counting.length, required }, isBreakGlass };
 }
 
-function whyNot(cluster: ClusterConfig, run: Judged, { record, person, isUnconfirmed }: Given): LapsedWhy | null {
+function findInvalidationReason(
+  cluster: ClusterConfig,
+  run: RunUnderApproval,
+  { record, person, isUnconfirmed }: GivenApproval,
+): InvalidationReason | null {
   if (person === null) return null;
-  const action = approvalAction(run.plan, record.reason);
-  const verdict = authorise({ person, action, cluster, requestedBy: run.requestedBy });
+  const action = getApprovalAction(run.plan, record.reason);
+  const verdict = authorize({ person, action, cluster, requestedBy: run.requestedBy });
   if (verdict.allowed) return null;
   if (verdict.reason.code === 'own-approval') return 'requester';
   if (verdict.reason.code === 'console-approval-disallowed') return 'console';

@@ -1,6 +1,6 @@
 /**
- * Whether a moment lies in a change window. Owns the reading of `days`, `from`, `to` and the time zone; has no clock.
- * The days are those on which the window opens: `fri 22:00–02:00` is open on Saturday at one o'clock.
+ * Evaluates change windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides. `days`
+ * are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
 import type { ChangeWindow, Weekday } from '../observation/cluster.ts';
 
@@ -13,34 +13,38 @@ interface LocalTime {
   readonly minute: number;
 }
 
-/** The start belongs to the window, the end doesn't. Equal times are the whole day. Throws for a time zone that doesn't exist. */
-export function isWithin(window: ChangeWindow, atMs: number): boolean {
-  const { day, minute } = localTime(window.timezone, atMs);
-  const from = minutesOf(window.from);
-  const length = (minutesOf(window.to) - from + MINUTES_PER_DAY) % MINUTES_PER_DAY || MINUTES_PER_DAY;
+/**
+ * The start time is inclusive and the end time is exclusive. Equal times mean 24 hours. Throws for an unknown time
+ * zone.
+ */
+export function isWithinWindow(window: ChangeWindow, atMs: number): boolean {
+  const { day, minute } = toLocalTime(window.timezone, atMs);
+  const from = parseTimeOfDay(window.from);
+  const length = (parseTimeOfDay(window.to) - from + MINUTES_PER_DAY) % MINUTES_PER_DAY || MINUTES_PER_DAY;
   const today = window.days.includes(day) && minute >= from && minute < from + length;
   const sinceYesterday = window.days.includes(dayBefore(day)) && minute + MINUTES_PER_DAY < from + length;
   return today || sinceYesterday;
 }
 
-/** ms UTC at which the window opens next; null while it is open. */
-export function nextOpening(window: ChangeWindow, now: number): number | null {
-  if (isWithin(window, now)) return null;
-  const from = minutesOf(window.from);
-  const sinceMidnight = localTime(window.timezone, now).minute;
+/** Returns the next time the window opens (ms UTC), or null if it is open now. */
+export function findNextOpening(window: ChangeWindow, now: number): number | null {
+  if (isWithinWindow(window, now)) return null;
+  const from = parseTimeOfDay(window.from);
+  const sinceMidnight = toLocalTime(window.timezone, now).minute;
   const thisMinute = now - (now % MINUTE_MS);
-  // Two weeks: a weekly window can fall entirely into the hour that a change to summer time skips.
+  // Search two weeks, because a weekly window can fall entirely within the hour that daylight saving time skips.
   for (let day = 0; day <= 14; day += 1) {
     const guess = thisMinute + (day * MINUTES_PER_DAY + from - sinceMidnight) * MINUTE_MS;
-    // The clocks may change in between; where they leave that hour out, the window opens with the next.
-    const off = from - localTime(window.timezone, guess).minute;
-    const opening = [guess + off * MINUTE_MS, guess].find((at) => at > now && isWithin(window, at));
+    // Adjust for a daylight saving change in between. If the opening hour is skipped, the window opens in the following
+    // hour.
+    const offsetMinutes = from - toLocalTime(window.timezone, guess).minute;
+    const opening = [guess + offsetMinutes * MINUTE_MS, guess].find((at) => at > now && isWithinWindow(window, at));
     if (opening !== undefined) return opening;
   }
   throw new Error(`the window never opens: ${JSON.stringify(window)}`);
 }
 
-function localTime(timezone: string, atMs: number): LocalTime {
+function toLocalTime(timezone: string, atMs: number): LocalTime {
   const format = new Intl.DateTimeFormat('en-GB', {
     timeZone: timezone,
     weekday: 'short',
@@ -55,7 +59,7 @@ function localTime(timezone: string, atMs: number): LocalTime {
   return { day, minute: Number(parts.get('hour')) * 60 + Number(parts.get('minute')) };
 }
 
-function minutesOf(text: string): number {
+function parseTimeOfDay(text: string): number {
   const [hours, minutes] = text.split(':');
   return Number(hours) * 60 + Number(minutes);
 }

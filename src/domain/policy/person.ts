@@ -1,41 +1,50 @@
-/** Who acts. A principal is `platform:id`; groups are what the platform says of that person at this moment. */
+/**
+ * User identity. A principal has the form `platform:id`. Groups are the user's current memberships as reported by the
+ * platform.
+ */
 
-/** The platforms that have channels, and people who can be called. */
+/** Chat platforms, which have channels and support mentions. */
 export const CHATS = ['slack', 'discord'] as const;
 export const PLATFORMS = ['console', ...CHATS] as const;
 export type Platform = (typeof PLATFORMS)[number];
 
 export interface Person {
   readonly platform: Platform;
-  /** Slack `U…`, Discord snowflake, console name. */
+  /** The Slack user ID (`U…`), Discord snowflake or console user name. */
   readonly id: string;
   readonly displayName: string;
-  /** `slack:group:S…`, `discord:role:ID`. */
+  /** Group principals, such as `slack:group:S…` or `discord:role:ID`. */
   readonly groups: readonly string[];
-  /** OS user behind an asserted console identity; null elsewhere. */
+  /** The OS user behind a self-declared console identity. Null on chat platforms. */
   readonly osUser: string | null;
-  /** From another organisation, through a shared channel: "*" means them only where the cluster takes guests. */
+  /**
+   * The user belongs to another organization and joins through a shared channel. The wildcard `*` matches such users
+   * only if the cluster allows guests.
+   */
   readonly isGuest?: true;
 }
 
-export function principalOf(person: Person): string {
+export function toPrincipal(person: Person): string {
   return `${person.platform}:${person.id}`;
 }
 
-/** How a person is shown and recorded: a console identity is asserted, not proven, and says so. */
-export function describePerson(person: Person): string {
+/**
+ * Formats a user for display and for the audit log. A console identity is self-declared, not authenticated, so it is
+ * labeled as such and includes the OS user.
+ */
+export function formatPerson(person: Person): string {
   if (person.platform !== 'console') return person.displayName;
   return `console:${person.id} (OS user ${person.osUser ?? 'unknown'})`;
 }
 
-export function isInChat(principal: string): boolean {
+export function isChatPrincipal(principal: string): boolean {
   return CHATS.some((chat) => principal.startsWith(`${chat}:`));
 }
 
-/** Per chat platform. A longer list should be a group or a role. */
+/** Maximum number of mentions per message on each chat platform. Use a group or role for longer lists. */
 export const MAX_MENTIONS = 10;
 
-/** The first of these principals that a message mentions, counted for each platform by itself. */
+/** Removes duplicates and keeps the first `MAX_MENTIONS` principals of each platform. */
 export function limitMentions(principals: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   return [...new Set(principals)].filter((principal) => {

@@ -1,38 +1,45 @@
 /**
- * Who may do what on a cluster. Pure: a person, as the platform describes them at this moment, against the cluster's
- * configuration. Owns roles, four eyes, console approvals and break-glass; the change window and expiry are asked separately.
+ * Authorization for cluster actions: pure checks of a user's current identity and groups against the cluster's
+ * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The change window and expiry have
+ * separate checks.
  *
- * Operators and approvers may view. With roles omitted, configuration gives viewers `*` and nobody else: read-only.
+ * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
+ * nothing else, so the cluster is read-only.
  */
-import { isWithin } from './change-window.ts';
+import { isWithinWindow } from './change-window.ts';
 import { assertNever } from '../common/assert-never.ts';
 import type { ClusterConfig } from '../observation/cluster.ts';
-import { principalOf, type Person } from './person.ts';
-import { takesGlass, type Plan } from '../plan/plan.ts';
+import { toPrincipal, type Person } from './person.ts';
+import { requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { RefusalCode } from '../plan/refusal.ts';
 import type { Run } from '../run/run.ts';
-import type { AccessSays } from '../message-params/access.ts';
+import type { AccessDenialParams } from '../message-params/access.ts';
 
 export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
 
-export interface PolicyQuestion {
+export interface AuthorizationRequest {
   readonly person: Person;
   readonly action: PolicyAction;
   readonly cluster: ClusterConfig;
-  /** Principal who asked for the run, where the action is about one. */
+  /** The principal who requested the run, if the action concerns a run. */
   readonly requestedBy: string | null;
 }
 
-export interface AccessReason<Says extends AccessSays = AccessSays> {
+export interface AccessReason<Params extends AccessDenialParams = AccessDenialParams> {
   readonly code: RefusalCode;
-  readonly says: Says;
-  /** Principals who may, as the configuration names them; absent where it is not about who, or names nobody. */
+  readonly says: Params;
+  /**
+   * The configured principals who are allowed to perform the action. Absent if there are none or the refusal is not
+   * about roles.
+   */
   readonly named?: readonly string[];
 }
 
-export type Verdict = { readonly allowed: true } | { readonly allowed: false; readonly reason: AccessReason };
+export type AuthorizationResult =
+  | { readonly allowed: true }
+  | { readonly allowed: false; readonly reason: AccessReason };
 
-const ALLOWED: Verdict = { allowed: true };
+const ALLOWED: AuthorizationResult = { allowed: true };
 
 export function mayView(person: Person, cluster: ClusterConfig): boolean {
   const { viewers, operators, approvers } = cluster.roles;
@@ -43,119 +50,131 @@ function mayOperate(person: Person, cluster: ClusterConfig): boolean {
   return isListed(cluster, person, cluster.roles.operators);
 }
 
-/** By role alone; four eyes and the console's rule are in `authorise`. */
+/** Checks only the role. `authorize` also applies the four-eyes and console rules. */
 function mayApprove(person: Person, cluster: ClusterConfig): boolean {
   return isListed(cluster, person, cluster.roles.approvers);
 }
 
-export function authorise(question: PolicyQuestion): Verdict {
-  const { person, action, cluster } = question;
+export function authorize(request: AuthorizationRequest): AuthorizationResult {
+  const { person, action, cluster } = request;
   switch (action) {
     case 'view':
-      return mayView(person, cluster) ? ALLOWED : noRole(cluster, 'viewer');
+      return mayView(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'viewer');
     case 'operate':
-      return mayOperate(person, cluster) ? ALLOWED : noRole(cluster, 'operator', cluster.roles.operators);
+      return mayOperate(person, cluster) ? ALLOWED : denyMissingRole(cluster, 'operator', cluster.roles.operators);
     case 'approve':
-      return authoriseApproval(question);
+      return authorizeApproval(request);
     case 'break-glass':
-      return authoriseBreakGlass(question);
+      return authorizeBreakGlass(request);
     default:
       return assertNever(action);
   }
 }
 
-type Glass = Pick<Plan, 'strategy' | 'takesOver'>;
+type BreakGlassFields = Pick<Plan, 'strategy' | 'takesOver'>;
 
-/** What an approval of that plan asks of a person. With a reason given it is break-glass, and some plans take nothing else. */
-export function approvalAction(plan: Glass, reason: string | null): 'approve' | 'break-glass' {
-  return reason !== null || takesGlass(plan) ? 'break-glass' : 'approve';
+/**
+ * Returns the permission that approving the plan requires. Giving a reason makes an approval break-glass, and some
+ * plans always require break-glass.
+ */
+export function getApprovalAction(plan: BreakGlassFields, reason: string | null): 'approve' | 'break-glass' {
+  return reason !== null || requiresBreakGlass(plan) ? 'break-glass' : 'approve';
 }
 
-/** Break-glass is never without words: they are what the timeline shows afterwards. */
-export function missingReason(plan: Glass, reason: string | null): AccessReason | null {
-  const missing = reason === null ? takesGlass(plan) : reason.trim() === '';
+/** Rejects a break-glass approval without a reason, because the reason is recorded in the timeline. */
+export function checkBreakGlassReason(plan: BreakGlassFields, reason: string | null): AccessReason | null {
+  const missing = reason === null ? requiresBreakGlass(plan) : reason.trim() === '';
   if (!missing) return null;
   const what = plan.takesOver === undefined ? plan.strategy : 'take-over';
   return { code: 'break-glass-required', says: { of: 'takes-glass', what } };
 }
 
-/** A pending approval ends at `expiresAt`, that moment included. */
+/** A pending approval request expires at `expiresAt`, inclusive. */
 export function isExpired(run: Pick<Run, 'state' | 'expiresAt'>, nowMs: number): boolean {
   return run.state === 'awaiting-approval' && nowMs >= run.expiresAt;
 }
 
-/** Null when the cluster may be changed at this moment. */
+/** Returns null if the cluster may be changed at `nowMs`. */
 export function checkChangeWindow(
   cluster: ClusterConfig,
   nowMs: number,
-): AccessReason<Extract<AccessSays, { readonly of: 'window' }>> | null {
+): AccessReason<Extract<AccessDenialParams, { readonly of: 'window' }>> | null {
   const window = cluster.changeWindow;
-  if (window === null || isWithin(window, nowMs)) return null;
+  if (window === null || isWithinWindow(window, nowMs)) return null;
   return { code: 'outside-change-window', says: { of: 'window', cluster: cluster.name, window } };
 }
 
-/** `isWord`: not of a plan, but of what Lockstep did not see. */
-function authoriseApproval({ person, cluster, requestedBy }: PolicyQuestion, isWord: boolean = false): Verdict {
-  if (!mayApprove(person, cluster)) return noRole(cluster, 'approver', cluster.roles.approvers);
-  const console = consoleRule(person, cluster);
+/** `isOverride` is true when the user marks work as done manually instead of approving a plan. */
+function authorizeApproval(
+  { person, cluster, requestedBy }: AuthorizationRequest,
+  isOverride: boolean = false,
+): AuthorizationResult {
+  if (!mayApprove(person, cluster)) return denyMissingRole(cluster, 'approver', cluster.roles.approvers);
+  const console = checkConsoleApproval(person, cluster);
   if (console !== null) return console;
   if (isSamePerson(cluster, requestedBy, person) && !cluster.approvals.allowRequester) {
     const others = cluster.roles.approvers.filter((principal) => !isSamePerson(cluster, principal, person));
-    const says = { of: 'own', what: isWord ? 'word' : 'plan', nobody: others.length === 0 } as const;
-    return refused('own-approval', says, others);
+    const params = { of: 'own', what: isOverride ? 'word' : 'plan', nobody: others.length === 0 } as const;
+    return deny('own-approval', params, others);
   }
   return ALLOWED;
 }
 
 /**
- * Whose word may stand for what Lockstep could not see: an approver's who did not ask for the run. `allowRequester` is about plans, which
- * are verified at their end; here nothing else would speak for it.
+ * Authorizes a manual override, which requires an approver other than the requester. `allowRequester` does not apply
+ * here: an approved plan is verified after it runs, but nothing verifies an override.
  */
-export function authoriseWord(question: Omit<PolicyQuestion, 'action'>): Verdict {
-  const { cluster } = question;
+export function authorizeManualOverride(request: Omit<AuthorizationRequest, 'action'>): AuthorizationResult {
+  const { cluster } = request;
   const strict = { ...cluster, approvals: { ...cluster.approvals, allowRequester: false } };
-  return authoriseApproval({ ...question, action: 'approve', cluster: strict }, true);
+  return authorizeApproval({ ...request, action: 'approve', cluster: strict }, true);
 }
 
 /**
- * One principal for a person: the first of those that the configuration links. Somebody who is on Slack and on Discord counts once
- * as long as both identities are linked; roles are still given to each of them by itself.
+ * Returns a person's canonical principal: the first of their linked accounts in the configuration. A person with linked
+ * Slack and Discord accounts therefore counts once. Roles are still granted per account.
  */
-export function identityOf(cluster: ClusterConfig, principal: string): string {
+export function getCanonicalPrincipal(cluster: ClusterConfig, principal: string): string {
   return cluster.people?.find((linked) => linked.includes(principal))?.[0] ?? principal;
 }
 
 export function isSamePerson(cluster: ClusterConfig, principal: string | null, person: Person): boolean {
-  return principal !== null && identityOf(cluster, principal) === identityOf(cluster, principalOf(person));
+  return (
+    principal !== null &&
+    getCanonicalPrincipal(cluster, principal) === getCanonicalPrincipal(cluster, toPrincipal(person))
+  );
 }
 
-/** Break-glass is approval by one person, the requester included, with a reason; only for those who are named for it. */
-function authoriseBreakGlass({ person, cluster }: PolicyQuestion): Verdict {
+/**
+ * Break-glass lets a single person, including the requester, approve with a reason. Only users on the break-glass list
+ * may use it.
+ */
+function authorizeBreakGlass({ person, cluster }: AuthorizationRequest): AuthorizationResult {
   if (!isListed(cluster, person, cluster.approvals.breakGlass)) {
-    return refused('not-allowed', { of: 'not-for-glass', cluster: cluster.name });
+    return deny('not-allowed', { of: 'not-for-glass', cluster: cluster.name });
   }
-  return consoleRule(person, cluster) ?? ALLOWED;
+  return checkConsoleApproval(person, cluster) ?? ALLOWED;
 }
 
-function consoleRule(person: Person, cluster: ClusterConfig): Verdict | null {
+function checkConsoleApproval(person: Person, cluster: ClusterConfig): AuthorizationResult | null {
   if (person.platform !== 'console' || cluster.approvals.console) return null;
-  return refused('console-approval-disallowed', { of: 'console', cluster: cluster.name });
+  return deny('console-approval-disallowed', { of: 'console', cluster: cluster.name });
 }
 
 function isListed(cluster: ClusterConfig, person: Person, principals: readonly string[]): boolean {
-  const isAnybody = person.isGuest !== true || cluster.guests === true;
-  const names = new Set([...(isAnybody ? ['*'] : []), principalOf(person), ...person.groups]);
+  const matchesWildcard = person.isGuest !== true || cluster.guests === true;
+  const names = new Set([...(matchesWildcard ? ['*'] : []), toPrincipal(person), ...person.groups]);
   return principals.some((principal) => names.has(principal));
 }
 
-function noRole(
+function denyMissingRole(
   { name }: ClusterConfig,
-  role: Extract<AccessSays, { readonly of: 'no-role' }>['role'],
+  role: Extract<AccessDenialParams, { readonly of: 'no-role' }>['role'],
   named?: readonly string[],
-): Verdict {
-  return refused('not-allowed', { of: 'no-role', role, cluster: name, nobody: named?.length === 0 }, named);
+): AuthorizationResult {
+  return deny('not-allowed', { of: 'no-role', role, cluster: name, nobody: named?.length === 0 }, named);
 }
 
-function refused(code: RefusalCode, says: AccessSays, named: readonly string[] = []): Verdict {
-  return { allowed: false, reason: { code, says, ...(named.length === 0 ? {} : { named }) } };
+function deny(code: RefusalCode, params: AccessDenialParams, named: readonly string[] = []): AuthorizationResult {
+  return { allowed: false, reason: { code, says: params, ...(named.length === 0 ? {} : { named }) } };
 }

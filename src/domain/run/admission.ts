@@ -1,43 +1,50 @@
-/** What the engine and the commands both need to know about admitting a run to `running`. The check itself is `src/engine/admission/admit.ts`. */
+/**
+ * Types and helpers for run admission (the transition to `running`) that the engine and the commands share. The check
+ * itself is in `src/engine/admission/admit.ts`.
+ */
 import type { RunId } from '../common/ids.ts';
-import { changesMember, type Verbs } from '../plan/step-type.ts';
-import type { CountSays } from '../message-params/access.ts';
-import type { RunSays } from '../message-params/run.ts';
+import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
+import type { ApprovalCountParams } from '../message-params/access.ts';
+import type { RunEvent } from '../message-params/run.ts';
 import type { Run } from './run.ts';
-import { stepsOf } from './steps.ts';
+import { listRunSteps } from './steps.ts';
 
 /**
  * Which approvals count:
- * - `start`: those of the plan. One that rests on a chat group must be recent, or confirmed by the chat platform now.
- * - `all`: those of the plan and any given since. If the chat platform is unavailable, the recorded groups apply.
- * - `renewed`: only those given since the run was last admitted, and not expired.
+ * - `start`: the plan's approvals. An approval based on a chat group must be recent, or be confirmed by the platform
+ * now.
+ * - `all`: the plan's approvals and any later ones. If the chat platform is unavailable, the recorded groups apply.
+ * - `renewed`: only unexpired approvals given since the run was last admitted.
  */
 export type ApprovalScope = 'start' | 'all' | 'renewed';
 
 export interface ApprovalStatus {
-  /** Null if enough approvals count. */
-  readonly shortfall: CountSays | null;
-  /** A break-glass approval counts, so the change window does not apply. */
+  /** Null if the run has enough valid approvals. */
+  readonly shortfall: ApprovalCountParams | null;
+  /** The run has a valid break-glass approval, so the change window does not apply. */
   readonly isBreakGlass: boolean;
 }
 
-/** The store's key for the deadline of the lease under which the run was admitted, in ms. `0` means that it has no lease. */
+/**
+ * Returns the `meta` key that stores the expiry time (ms) of the run's lease. A value of `0` means that the run has no
+ * lease.
+ */
 export function leaseKey(run: RunId): string {
   return `run-held-until:${run}`;
 }
 
 /** Whether a step that changes a member was sent, whatever its outcome. */
-export function hasSentChange(verbs: Verbs, run: Run): boolean {
-  return stepsOf(run).some((step) => changesMember(verbs, step) && step.record.attempts > 0);
+export function hasSentChange(stepTypes: StepTraitsByKind, run: Run): boolean {
+  return listRunSteps(run).some((step) => changesMember(stepTypes, step) && step.record.attempts > 0);
 }
 
-/** Set if the run is paused and cannot continue without another approval. */
-export function findApprovalRequest(run: Pick<Run, 'state' | 'explanation'>): RunSays<'approve-again'> | undefined {
-  return run.state === 'paused' ? run.explanation?.find((says) => says.code === 'approve-again') : undefined;
+/** Returns the approval request of a paused run that cannot continue without another approval. */
+export function findApprovalRequest(run: Pick<Run, 'state' | 'explanation'>): RunEvent<'approve-again'> | undefined {
+  return run.state === 'paused' ? run.explanation?.find((event) => event.code === 'approve-again') : undefined;
 }
 
-/** The parts of a pause's explanation that the next attempt to resume replaces. */
-const REPLACED: ReadonlySet<RunSays['code']> = new Set([
+/** Parts of a paused run's explanation that each resume attempt replaces. */
+const REPLACED_ON_RESUME: ReadonlySet<RunEvent['code']> = new Set([
   'not-resumed',
   'others-kept-out',
   'needs-approval',
@@ -48,7 +55,7 @@ const REPLACED: ReadonlySet<RunSays['code']> = new Set([
   'way-text',
 ]);
 
-/** Why the run paused, without the outcome of attempts to resume it and without the next step. */
-export function pauseReasons({ explanation }: Pick<Run, 'explanation'>): readonly RunSays[] {
-  return (explanation ?? []).filter(({ code }) => !REPLACED.has(code));
+/** Returns why the run paused, omitting the results of resume attempts and the suggested next step. */
+export function listPauseReasons({ explanation }: Pick<Run, 'explanation'>): readonly RunEvent[] {
+  return (explanation ?? []).filter(({ code }) => !REPLACED_ON_RESUME.has(code));
 }

@@ -1,33 +1,41 @@
 /**
- * The downtime of an upgrade: from the moment the last serving LXD was stopped to the first answer of any member. Each member reports how
- * long before the end of its step these happened, so the members' clocks need not agree.
+ * Measures the downtime of an upgrade, from when the last online LXD stopped until any member first responded. Members
+ * report both events relative to the end of their step, so their clocks need not be synchronized.
  */
 import type { Plan } from '../plan/plan.ts';
-import type { Downtime } from '../message-params/plan.ts';
+import type { DowntimeCause } from '../message-params/plan.ts';
 import type { Run, StepRecord } from './run.ts';
 
-/** A member that answered at once may have done so earlier. It counts only if the wait began this soon after the step before, in ms. */
-const PROMPT_MS = 3_000;
+/**
+ * A member that responded immediately may have been up earlier. Its time counts only if the wait started within this
+ * many ms of the previous step.
+ */
+const MAX_WAIT_GAP_MS = 3_000;
 
-/** In ms; null where it was not measured in full. */
+/** Returns the downtime in ms, or null if it was not fully measured. */
 export function measuredDowntime({ plan, steps }: Pick<Run, 'plan' | 'steps'>): number | null {
   if ((expectedDowntime(plan) ?? 'none') === 'none') return null;
-  const installs = steps.filter((step) => step.id.endsWith('-install-staged') && valueOf(step, 'served') !== 'no');
+  const installs = steps.filter(
+    (step) => step.id.endsWith('-install-staged') && getReportedValue(step, 'served') !== 'no',
+  );
   const waits = steps.filter(({ id }) => id.endsWith('-await-ready'));
-  const stopped = Math.max(...installs.map((step) => timeOf(step, 'stopped-ms-ago')));
-  const answering = installs.filter((step) => timeOf(step, 'answered-ms-ago') > stopped);
+  const stopped = Math.max(...installs.map((step) => getEventTime(step, 'stopped-ms-ago')));
+  const answering = installs.filter((step) => getEventTime(step, 'answered-ms-ago') > stopped);
   if (answering.length === 0 && !waits.every((wait) => isExact(wait, steps))) return null;
-  const times = [...answering, ...waits].map((step) => timeOf(step, 'answered-ms-ago'));
+  const times = [...answering, ...waits].map((step) => getEventTime(step, 'answered-ms-ago'));
   const answered = Math.min(...times.filter((time) => !Number.isNaN(time)));
   return Number.isFinite(answered - stopped) && answered > stopped ? answered - stopped : null;
 }
 
-/** Null for a recovery, and for an upgrade of 0.1.1. */
-export function expectedDowntime({ outage }: Pick<Plan, 'outage'>): Downtime | null {
+/** Returns null for a recovery, and for an upgrade planned by Lockstep 0.1.1. */
+export function expectedDowntime({ outage }: Pick<Plan, 'outage'>): DowntimeCause | null {
   return typeof outage !== 'string' && outage.code === 'upgraded' ? (outage.downtime ?? null) : null;
 }
 
-/** The downtime of the newest comparable run: all members moved without a patch, and the schema was raised in both or in neither. */
+/**
+ * Returns the downtime of the newest comparable run. Two runs are comparable if both restart all members without a
+ * patch, and both or neither upgrade the schema.
+ */
 export function predictDowntime(plan: Plan, newestFirst: readonly Run[]): number | null {
   const comparable = newestFirst.filter(
     (run) =>
@@ -43,17 +51,17 @@ function raisesSchema({ upgrade }: Plan): boolean {
 }
 
 function isExact(wait: StepRecord, steps: readonly StepRecord[]): boolean {
-  if (valueOf(wait, 'waited') === 'yes') return true;
+  if (getReportedValue(wait, 'waited') === 'yes') return true;
   const began = wait.startedAt ?? Infinity;
   const before = steps.filter(({ id, endedAt }) => id !== wait.id && endedAt !== null && endedAt <= began);
-  return began - Math.max(...before.map(({ endedAt }) => endedAt ?? 0)) <= PROMPT_MS;
+  return began - Math.max(...before.map(({ endedAt }) => endedAt ?? 0)) <= MAX_WAIT_GAP_MS;
 }
 
-/** On Lockstep's clock; NaN where the step does not say. */
-function timeOf(step: StepRecord, key: string): number {
-  return (step.endedAt ?? Number.NaN) - Number(valueOf(step, key));
+/** Returns the time of an event that the step reported, on Lockstep's clock, or NaN if the step did not report it. */
+function getEventTime(step: StepRecord, key: string): number {
+  return (step.endedAt ?? Number.NaN) - Number(getReportedValue(step, key));
 }
 
-function valueOf({ note }: StepRecord, key: string): string | undefined {
+function getReportedValue({ note }: StepRecord, key: string): string | undefined {
   return note?.code === 'answer' ? note.values[key] : undefined;
 }

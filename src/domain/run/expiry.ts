@@ -1,12 +1,12 @@
 /**
- * What goes on record when nobody approved a run in time. A store notices that by itself, in the commit that closes the run, so the
- * entry is made here and not by whoever asked: every change of a run's state has one.
+ * Builds the timeline entry for a run that was not approved in time. Every state change needs an entry, and the store
+ * detects expiry itself in the transaction that closes the run, so the caller cannot supply this one.
  */
 import type { Run } from './run.ts';
-import type { UntoldEntry } from '../timeline/timeline.ts';
+import type { UnrenderedEntry } from '../timeline/timeline.ts';
 
-/** It happened at the run's `expiresAt`, whenever it was noticed. */
-export function expiryEntry(run: Pick<Run, 'id' | 'cluster' | 'incident' | 'expiresAt'>): UntoldEntry {
+/** The entry is dated at the run's `expiresAt`, regardless of when the expiry was detected. */
+export function buildExpiryEntry(run: Pick<Run, 'id' | 'cluster' | 'incident' | 'expiresAt'>): UnrenderedEntry {
   return {
     happenedAt: run.expiresAt,
     kind: 'expired',

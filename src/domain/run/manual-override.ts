@@ -1,37 +1,54 @@
 /**
- * What a person's word stands for in a run: steps and an end that Lockstep did not see itself. Owns which of them weigh so much that the
- * word has to be an approver's, and that the run is then no success.
+ * Manual overrides: steps or a final state that a user marks as done although Lockstep did not observe them. A
+ * significant override requires an approver, and the run then ends as `accepted` instead of `succeeded`.
  */
-import { openSteps, type Run, type StepRecord, type VerdictQuestion } from './run.ts';
-import type { RunSays } from '../message-params/run.ts';
-import { verbOf, type Verbs } from '../plan/step-type.ts';
+import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
+import type { RunEvent } from '../message-params/run.ts';
+import { findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
 
-/** The steps that the verdict is about, as they stand. */
-export function stepsMeant(run: Pick<Run, 'steps'>, { step, member }: VerdictQuestion): readonly StepRecord[] {
-  return openSteps(run).filter(
+/** Returns the current records of the open steps that an operator decision applies to. */
+export function listDecisionSteps(run: Pick<Run, 'steps'>, { step, member }: OperatorDecision): readonly StepRecord[] {
+  return listOpenSteps(run).filter(
     (one) => (step === null || one.id === step) && (member === null || one.member === member),
   );
 }
 
-/** Whether the word would stand for a step that changes or protects something, or for the verification itself. */
-export function weighs(verbs: Verbs, run: Pick<Run, 'steps' | 'plan'>, question: VerdictQuestion): boolean {
-  if (question.verdict !== 'done') return false;
-  const meant = stepsMeant(run, question);
-  return meant.length === 0 || meant.some((step) => isWeighty(verbs, run, step));
+/** Whether the decision overrides a step that changes or protects something, or overrides the verification itself. */
+export function requiresApprover(
+  stepTypes: StepTraitsByKind,
+  run: Pick<Run, 'steps' | 'plan'>,
+  decision: OperatorDecision,
+): boolean {
+  if (decision.verdict !== 'done') return false;
+  const targeted = listDecisionSteps(run, decision);
+  return targeted.length === 0 || targeted.some((step) => isSignificantStep(stepTypes, run, step));
 }
 
-/** What counts as done on somebody's word alone, by who said so; empty where Lockstep saw all that counts. */
-export function vouchedFor(verbs: Verbs, run: Pick<Run, 'steps' | 'plan'>): readonly RunSays<'vouched'>[] {
-  const taken = run.steps.filter((step) => step.takenBy !== undefined && isWeighty(verbs, run, step));
-  const people = [...new Set(taken.flatMap(({ takenBy }) => takenBy ?? []))];
+/**
+ * Lists the significant steps that were marked as done manually, grouped by user. Empty if Lockstep observed all of
+ * them itself.
+ */
+export function listManualOverrides(
+  stepTypes: StepTraitsByKind,
+  run: Pick<Run, 'steps' | 'plan'>,
+): readonly RunEvent<'vouched'>[] {
+  const overridden = run.steps.filter((step) => step.takenBy !== undefined && isSignificantStep(stepTypes, run, step));
+  const people = [...new Set(overridden.flatMap(({ takenBy }) => takenBy ?? []))];
   return people.map((by) => {
-    const steps = taken.filter(({ takenBy }) => takenBy === by).map(({ id, member }) => ({ id, member }));
+    const steps = overridden.filter(({ takenBy }) => takenBy === by).map(({ id, member }) => ({ id, member }));
     return { code: 'vouched', by, steps };
   });
 }
 
-/** What the verification does not ask for again changes something, or keeps the next step from doing harm. */
-function isWeighty(verbs: Verbs, { plan }: Pick<Run, 'plan'>, { id, member }: StepRecord): boolean {
+/**
+ * A step is significant unless verification checks it again. All other steps either change something or guard the next
+ * step.
+ */
+function isSignificantStep(
+  stepTypes: StepTraitsByKind,
+  { plan }: Pick<Run, 'plan'>,
+  { id, member }: StepRecord,
+): boolean {
   const planned = plan.stages.flatMap(({ steps }) => steps).find((step) => step.id === id && step.member === member);
-  return planned === undefined || verbOf(verbs, planned)?.isAskedAgain !== true;
+  return planned === undefined || findStepType(stepTypes, planned)?.isReverified !== true;
 }

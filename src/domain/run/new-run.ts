@@ -1,23 +1,23 @@
-/** A run as it comes to be: drafted, with no step begun and nobody's word on it. Holds no clock and no ids: both are given. */
-import { digest } from '../plan/digest.ts';
+/** Creates a run that awaits approval, with all steps pending. The caller provides the ID and the creation time. */
+import { computePlanDigest } from '../plan/digest.ts';
 import type { Run } from './run.ts';
 
 export type RunDraft = Pick<
   Run,
   'id' | 'plan' | 'compiled' | 'requestedBy' | 'requesterDescribedAs' | 'reason' | 'createdAt' | 'codeVersion'
 > & {
-  /** How long it may wait for its approval, in ms. */
+  /** How long the run may wait for approval, in ms. */
   readonly expiresMs: number;
 };
 
-export function newRun({ expiresMs, ...draft }: RunDraft): Run {
+export function createRun({ expiresMs, ...draft }: RunDraft): Run {
   const { plan, compiled, createdAt } = draft;
   return {
     ...draft,
     cluster: plan.cluster,
     strategy: plan.strategy,
     state: 'awaiting-approval',
-    digest: digest(plan, compiled),
+    digest: computePlanDigest(plan, compiled),
     expiresAt: createdAt + expiresMs,
     startedAt: null,
     endedAt: null,

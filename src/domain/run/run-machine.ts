@@ -1,12 +1,14 @@
 /**
- * Which state of a run or of a step may follow which. Owns the two tables; every change of state passes through here, so that
- * what isn't written here can't happen. Holds no reasons and no times.
+ * State machines for runs and steps. Every state change is validated against these two tables.
  *
- * `failed` is an end: Lockstep stopped before it changed anything on a member. Past the first change a run pauses instead,
- * since a person has to decide. A run that is taken up again after a crash goes from `running` to `running`. `accepted` is the end where a
- * person's word stands for what Lockstep did not see: only what it saw itself is a success, so no pause leads straight to one.
- * A run that has changed nothing and is not admitted ends as `stale`. A refused resume goes from `paused` to `paused`, with its reason.
- * `rolled-back` is set by the end of another run, which undid this one.
+ * - `failed` is final and means that Lockstep stopped before it changed any member. After the first change, a run
+ * pauses instead, because an operator has to decide.
+ * - A run that is recovered after a crash goes from `running` to `running`.
+ * - `accepted` is the final state of a run with a manual override. Only results that Lockstep observed count as
+ * success, so `paused` never leads directly to `succeeded`.
+ * - A run that has changed nothing and is denied admission ends as `stale`.
+ * - A refused resume goes from `paused` to `paused` and records the reason.
+ * - `rolled-back` is set when another run finishes undoing this one.
  */
 import { err, ok, type Result } from '../common/result.ts';
 import { RUN_STATES, type RunState, type StepState } from './run.ts';
@@ -28,7 +30,10 @@ export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = 
   stale: [],
 };
 
-/** A step that is `done` starts again only where its effect was looked for and not found (a patch file gone, rows unchanged). */
+/**
+ * A `done` step restarts only if a check shows that it had no effect, for example when the patch file is gone but the
+ * rows are unchanged.
+ */
 export const STEP_TRANSITIONS: Readonly<Record<StepState, readonly StepState[]>> = {
   pending: ['started'],
   started: ['started', 'done', 'failed', 'unknown'],
@@ -50,7 +55,7 @@ export function transitionStep(from: StepState, to: StepState): Result<StepState
   return STEP_TRANSITIONS[from].includes(to) ? ok(to) : err({ from, to });
 }
 
-/** States from which `to` may be entered. */
-export function statesBefore(to: RunState): readonly RunState[] {
+/** Lists the states that can transition to `to`. */
+export function listPredecessorStates(to: RunState): readonly RunState[] {
   return RUN_STATES.filter((from) => RUN_TRANSITIONS[from].includes(to));
 }

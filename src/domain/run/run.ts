@@ -1,11 +1,14 @@
-/** A run of a plan, its states and records. The transitions are in `run-machine.ts`; the store keeps these values. */
+/**
+ * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
+ * transitions.
+ */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Strategy } from '../strategies/index.ts';
-import type { RunSays } from '../message-params/run.ts';
-import type { StepSays } from '../message-params/step.ts';
+import type { RunEvent } from '../message-params/run.ts';
+import type { StepNote } from '../message-params/step.ts';
 
-/** No run becomes `drafted` or `superseded`; both can stand in what an earlier version stored. */
+/** `drafted` and `superseded` are legacy states that occur only in runs stored by older Lockstep versions. */
 export const RUN_STATES = [
   'drafted',
   'awaiting-approval',
@@ -27,7 +30,7 @@ export type RunState = (typeof RUN_STATES)[number];
 export const STEP_STATES = ['pending', 'started', 'done', 'failed', 'unknown'] as const;
 export type StepState = (typeof STEP_STATES)[number];
 
-/** A plan's step with the text that was compiled for it; what was approved is what is sent. */
+/** A plan step with its compiled script. The script that was approved is exactly the one that is sent. */
 export interface CompiledStep {
   readonly id: string;
   readonly member: MemberName;
@@ -38,17 +41,17 @@ export interface StepRecord {
   readonly id: string;
   readonly member: MemberName;
   readonly state: StepState;
-  /** How often it was sent. */
+  /** How many times the step was sent. */
   readonly attempts: number;
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** Exit code, when there was one. */
+  /** The exit code, or null if the script did not report one. */
   readonly exitCode: number | null;
-  /** What became of it. */
-  readonly note: StepSays | null;
-  /** Tail of output, at most 2 kB; hostile. */
+  /** The step's result as structured message params. */
+  readonly note: StepNote | null;
+  /** The last 2 kB of the step's output. Untrusted input. */
   readonly output: string | null;
-  /** Who said that it is done, as described; absent where Lockstep itself saw it. */
+  /** Display name of the user who marked the step as done. Absent if Lockstep observed the result itself. */
   readonly takenBy?: string;
 }
 
@@ -67,7 +70,7 @@ export interface Run {
   readonly state: RunState;
   readonly plan: Plan;
   readonly compiled: readonly CompiledStep[];
-  /** SHA-256 (hex) of the canonical form of plan and compiled texts. */
+  /** SHA-256 (hex) of the canonical JSON of the plan and its compiled scripts. */
   readonly digest: string;
   readonly requestedBy: string;
   readonly requesterDescribedAs: string;
@@ -78,73 +81,83 @@ export interface Run {
   readonly endedAt: number | null;
   readonly approvals: readonly ApprovalRecord[];
   readonly steps: readonly StepRecord[];
-  /** Why it is paused, failed, stale or rejected, and the next act. */
-  readonly explanation: readonly RunSays[] | null;
-  /** Automatic resumes after a crash so far. */
+  /** Why the run is paused, failed, stale or rejected, and what to do next. */
+  readonly explanation: readonly RunEvent[] | null;
+  /** Number of times the run was resumed automatically after a crash. */
   readonly resumes: number;
-  /** Version of Lockstep's code that drafted it. */
+  /** The Lockstep version that created the run. */
   readonly codeVersion: string;
   readonly incident: IncidentId | null;
   readonly abortRequestedBy: string | null;
 }
 
-/** Of a run that has not ended: the cluster has no other one. */
+/** States of a run that has not ended. A cluster has at most one such run. */
 export const OPEN_STATES: readonly RunState[] = ['drafted', 'awaiting-approval', 'approved', 'running', 'paused'];
 
 export function isEnded(state: RunState): boolean {
   return !OPEN_STATES.includes(state);
 }
 
-/** Somebody is at work on the cluster, or has to decide about work that stands still. */
-export function isAtWork(run: Standing): boolean {
-  return !isEnded(run.state) && !isPending(run) && !isAppointed(run);
+/** Whether the run is executing, about to start, or paused for an operator decision. */
+export function isRunInProgress(run: RunStateFields): boolean {
+  return !isEnded(run.state) && !isPending(run) && !isScheduled(run);
 }
 
-interface Standing {
+interface RunStateFields {
   readonly state: RunState;
   readonly plan?: Pick<Plan, 'startsAt'>;
 }
 
-/** Approved for a later moment: nobody works on it yet. */
-export function isAppointed({ state, plan }: Standing): boolean {
+/** Whether the run is approved and waiting for its scheduled start time. */
+export function isScheduled({ state, plan }: RunStateFields): boolean {
   return state === 'approved' && plan?.startsAt !== undefined;
 }
 
-/** Nobody, or not everybody who has to, approved it yet. */
+/** Whether the run still needs one or more approvals. */
 export function isPending({ state }: Pick<Run, 'state'>): boolean {
   return state === 'drafted' || state === 'awaiting-approval';
 }
 
-/** Steps on which a person has to give a verdict: of a paused run those that did not succeed, or of which nobody knows. */
-export function openSteps(run: Pick<Run, 'steps'>): readonly StepRecord[] {
+/** Lists the steps that failed or have no known outcome. In a paused run, these need an operator decision. */
+export function listOpenSteps(run: Pick<Run, 'steps'>): readonly StepRecord[] {
   return run.steps.filter(({ state }) => state === 'failed' || state === 'unknown' || state === 'started');
 }
 
-export interface VerdictQuestion {
+export interface OperatorDecision {
   readonly verdict: 'retry' | 'done';
-  /** Null means every open one. */
+  /** The step ID, or null for every open step. */
   readonly step: string | null;
   readonly member: MemberName | null;
 }
 
-interface Judged extends Pick<Run, 'steps'> {
+interface DecidableRun extends Pick<Run, 'steps'> {
   readonly plan?: Pick<Plan, 'stages'>;
 }
 
 /**
- * Whether the paused run has what the verdict is about. A named step has to be open. `done` without an open step takes the end as
- * it is, so every step has to be done: what never began was not seen by anybody. But tidying up is done by whoever ends the run.
+ * Whether the operator decision applies to the paused run. A named step must be open. `done` without an open step
+ * accepts the cluster's current state, which requires every step to be done, because a step that never started cannot
+ * have been observed. The exception is `tidy-upgrade`, which runs anyway when the run ends.
  */
-export function takesVerdict(run: Judged, { verdict, step, member }: VerdictQuestion): boolean {
-  const open = openSteps(run);
+export function acceptsDecision(run: DecidableRun, { verdict, step, member }: OperatorDecision): boolean {
+  const open = listOpenSteps(run);
   if (step !== null) return open.some((one) => one.id === step && (member === null || one.member === member));
-  const tidying = run.plan?.stages.flatMap(({ steps }) => steps).filter(({ call }) => call.kind === 'tidy-upgrade');
-  const isSeen = ({ id, state }: StepRecord): boolean =>
-    state === 'done' || tidying?.some((one) => one.id === id) === true;
-  return verdict === 'retry' || open.length > 0 || run.steps.every(isSeen);
+  const cleanupSteps = run.plan?.stages
+    .flatMap(({ steps }) => steps)
+    .filter(({ call }) => call.kind === 'tidy-upgrade');
+  const isDoneOrCleanup = ({ id, state }: StepRecord): boolean =>
+    state === 'done' || cleanupSteps?.some((one) => one.id === id) === true;
+  return verdict === 'retry' || open.length > 0 || run.steps.every(isDoneOrCleanup);
 }
 
-/** The next step for a paused run. `done` is offered only if there is something that a person could have seen to be done. */
-export function nextVerdict(run: Run): RunSays<'decide'> {
-  return { code: 'decide', run: run.id, canBeDone: takesVerdict(run, { verdict: 'done', step: null, member: null }) };
+/**
+ * Builds the next-step prompt for a paused run. It offers `done` only if there is something that an operator could
+ * confirm.
+ */
+export function buildDecisionPrompt(run: Run): RunEvent<'decide'> {
+  return {
+    code: 'decide',
+    run: run.id,
+    canBeDone: acceptsDecision(run, { verdict: 'done', step: null, member: null }),
+  };
 }

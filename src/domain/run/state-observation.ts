@@ -1,56 +1,67 @@
 /**
- * What the steps of a run prove of members: a step that waited until LXD was ready has seen that member serve, as well as a look would.
- * Pure. A step that somebody called done proves nothing.
+ * Derives member states from a run's steps. For example, a step that waited until LXD was ready proves that the member
+ * was online, as reliably as a probe. A step that was marked as done manually proves nothing. All functions are pure.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
 import type { MemberState } from '../timeline/timeline.ts';
-import { changesMember, verbOf, type Verbs } from '../plan/step-type.ts';
+import { changesMember, findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
 
-export interface Sighting {
+export interface StateObservation {
   readonly member: MemberName;
   readonly state: MemberState;
-  /** When it was seen, ms UTC. */
+  /** When the state was observed (ms UTC). */
   readonly at: number;
-  /** It was not so yet at this moment, ms UTC. */
+  /** The latest time at which the member was not yet in this state (ms UTC). */
   readonly since: number;
 }
 
-type Known = Pick<Run, 'plan' | 'steps' | 'startedAt' | 'createdAt'>;
+type ObservableRun = Pick<Run, 'plan' | 'steps' | 'startedAt' | 'createdAt'>;
 
-/** Null where the step says nothing of what its member does. `at`: when it was done. */
-export function sightingOf(verbs: Verbs, run: Known, step: PlanStep, at: number): Sighting | null {
+/** Returns null if the step proves nothing about its member's state. `at` is when the step completed. */
+export function getStateObservation(
+  stepTypes: StepTraitsByKind,
+  run: ObservableRun,
+  step: PlanStep,
+  at: number,
+): StateObservation | null {
   const { member } = step;
-  const state = verbOf(verbs, step)?.proves;
-  return state === undefined ? null : { member, state, at, since: Math.min(at, notYetAt(verbs, run, step)) };
+  const state = findStepType(stepTypes, step)?.proves;
+  return state === undefined
+    ? null
+    : { member, state, at, since: Math.min(at, getLastUnchangedTime(stepTypes, run, step)) };
 }
 
-/** Those of all its steps, oldest first. */
-export function sightingsOf(verbs: Verbs, run: Known): readonly Sighting[] {
+/** Lists the observations from all of the run's steps, oldest first. */
+export function listStateObservations(stepTypes: StepTraitsByKind, run: ObservableRun): readonly StateObservation[] {
   return run.plan.stages
     .flatMap(({ steps }) => steps)
     .flatMap((step) => {
-      const record = recordOf(run, step);
+      const record = findStepRecord(run, step);
       if (record?.state !== 'done' || record.endedAt === null || record.takenBy !== undefined) return [];
-      return sightingOf(verbs, run, step, record.endedAt) ?? [];
+      return getStateObservation(stepTypes, run, step, record.endedAt) ?? [];
     })
     .toSorted((a, b) => a.at - b.at);
 }
 
 /**
- * A member goes on as it was until something is done to it, or, where nothing is, as it was when the run began. Of a step that was sent
- * more than once nobody knows which sending did it.
+ * Returns the latest time at which the member still had its previous state: the start of the last step that changed it,
+ * or else the start of the run. If that step was sent more than once, the effective attempt is unknown, so the start of
+ * the run is used.
  */
-function notYetAt(verbs: Verbs, run: Known, until: PlanStep): number {
+function getLastUnchangedTime(stepTypes: StepTraitsByKind, run: ObservableRun, until: PlanStep): number {
   const began = run.startedAt ?? run.createdAt;
   const own = run.plan.stages.flatMap(({ steps }) => steps).filter(({ member }) => member === until.member);
-  const upToIt = own.slice(0, own.findIndex(({ id }) => id === until.id) + 1);
-  const last = upToIt.findLast((step) => changesMember(verbs, step));
-  const record = last === undefined ? undefined : recordOf(run, last);
+  const stepsSoFar = own.slice(0, own.findIndex(({ id }) => id === until.id) + 1);
+  const last = stepsSoFar.findLast((step) => changesMember(stepTypes, step));
+  const record = last === undefined ? undefined : findStepRecord(run, last);
   return record?.attempts === 1 ? (record.startedAt ?? began) : began;
 }
 
-function recordOf({ steps }: Known, { id, member }: Pick<PlanStep, 'id' | 'member'>): StepRecord | undefined {
+function findStepRecord(
+  { steps }: ObservableRun,
+  { id, member }: Pick<PlanStep, 'id' | 'member'>,
+): StepRecord | undefined {
   return steps.find((one) => one.id === id && one.member === member);
 }

@@ -1,21 +1,21 @@
-/** The steps of a run, each as it was planned and as it stands. */
+/** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
 
-/** As of the run that it was taken from: a commit returns another. */
+/** A planned step with its record. The record is a snapshot: each commit returns a new run with new records. */
 export interface RunStep extends PlanStep {
-  /** `id@member`, unique in a run. */
+  /** `id@member`, unique within a run. */
   readonly key: string;
   readonly stage: PlanStage;
   readonly record: StepRecord;
 }
 
-/** In the order of the plan. */
-export function stepsOf(run: Run): readonly RunStep[] {
-  const records = new Map(run.steps.map((record) => [keyOf(record), record]));
+/** Lists the run's steps in plan order. */
+export function listRunSteps(run: Run): readonly RunStep[] {
+  const records = new Map(run.steps.map((record) => [getStepKey(record), record]));
   return run.plan.stages.flatMap((stage) =>
     stage.steps.map((step) => {
-      const key = keyOf(step);
+      const key = getStepKey(step);
       const record = records.get(key);
       if (record === undefined) throw new Error(`run ${run.id} has no record of ${key}`);
       return { ...step, key, stage, record };
@@ -23,14 +23,14 @@ export function stepsOf(run: Run): readonly RunStep[] {
   );
 }
 
-function keyOf({ id, member }: Pick<PlanStep, 'id' | 'member'>): string {
+function getStepKey({ id, member }: Pick<PlanStep, 'id' | 'member'>): string {
   return `${id}@${member}`;
 }
 
-/** A step without its record, which each commit outdates: that is asked of the run which the commit returned. */
+/** A step without its record, which every commit makes stale. Read the record from the run that the commit returned. */
 export type Step = Omit<RunStep, 'record'>;
 
-export function recordOf(run: Run, step: Step): StepRecord {
+export function requireStepRecord(run: Run, step: Step): StepRecord {
   const found = run.steps.find(({ id, member }) => id === step.id && member === step.member);
   if (found === undefined) throw new Error(`run ${run.id} has no record of ${step.key}`);
   return found;

@@ -1,4 +1,7 @@
-/** Every strategy, in the order in which they are offered. Of several that could be planned, the first is recommended. */
+/**
+ * Registry of all strategies, in order of preference. If several can be selected automatically, the first is
+ * recommended.
+ */
 import { alignRevision } from './align-revision/index.ts';
 import { patchInPlace } from './patch-in-place/index.ts';
 import { plannedDowngrade } from './planned-downgrade/index.ts';
@@ -9,7 +12,7 @@ import type { StrategyRules } from './strategy.ts';
 import { unblockDeadRow } from './unblock-dead-row/index.ts';
 import { upgrade } from './upgrade/index.ts';
 
-export const RULES = {
+export const STRATEGY_RULES = {
   'sql-live': sqlLive,
   'patch-in-place': patchInPlace,
   'stop-patch-start': stopPatchStart,
@@ -20,15 +23,15 @@ export const RULES = {
   upgrade,
 } as const satisfies Record<string, StrategyRules>;
 
-export type Strategy = keyof typeof RULES;
+export type Strategy = keyof typeof STRATEGY_RULES;
 
-export const STRATEGIES: readonly Strategy[] = Object.keys(RULES).filter(isStrategy);
+export const STRATEGIES: readonly Strategy[] = Object.keys(STRATEGY_RULES).filter(isStrategy);
 
-/** A stored run may have the strategy of a later Lockstep. */
+/** Whether this version knows the strategy. A stored run may use one from a newer Lockstep. */
 export function isStrategy(name: string): name is Strategy {
-  return Object.hasOwn(RULES, name);
+  return Object.hasOwn(STRATEGY_RULES, name);
 }
 
 export function isBreakGlass(strategy: Strategy): boolean {
-  return isStrategy(strategy) && RULES[strategy].isBreakGlass === true;
+  return isStrategy(strategy) && STRATEGY_RULES[strategy].isBreakGlass === true;
 }

@@ -1,35 +1,44 @@
-/** All that is known of one strategy. Each has a folder of its own; what several share is in `shared`. */
-import type { GivenUp, PlanEffects, UpgradeFacts } from '../plan/effects.ts';
-import type { ByHand } from '../message-params/by-hand.ts';
+/** The interface that every strategy implements. Code that several strategies use is in `shared`. */
+import type { ExcludedMember, PlanEffects, UpgradeFacts } from '../plan/effects.ts';
+import type { ManualCommandParams } from '../message-params/by-hand.ts';
 import type { StageDraft } from './shared/drafts.ts';
 import type { PlannedTargets } from './shared/targets.ts';
 import type { Reason } from './shared/reasons.ts';
-import type { PlannerView } from './shared/view.ts';
+import type { PlannerContext } from './shared/view.ts';
 
 export interface StrategyRules {
-  /** Why it may not run now; empty when it may. The others are asked only then. */
-  readonly against: (view: PlannerView) => readonly Reason[];
-  /** Whether it may be planned without being named; absent where it never is. */
-  readonly mayBeChosen?: (view: PlannerView) => boolean;
-  readonly stages: (view: PlannerView) => readonly StageDraft[];
-  /** What the end of its run is held against. */
-  readonly targets: (view: PlannerView) => PlannedTargets;
-  /** What a person has to know before approving. */
-  readonly effects: (view: PlannerView) => PlanEffects;
-  /** The member that it gives up. */
-  readonly givenUp?: (view: PlannerView) => GivenUp | null;
-  /** The same as a person would type it, where it may run; null where it is more than a command. */
-  readonly byHand?: (view: PlannerView) => ByHand | null;
-  /** Only those who are named for break-glass may approve it, alone and with a reason. */
+  /**
+   * Returns the reasons why the strategy cannot run now, or an empty list if it can. The functions that build the plan
+   * require an empty list.
+   */
+  readonly findBlockers: (context: PlannerContext) => readonly Reason[];
+  /**
+   * Whether the planner may select the strategy when the user names none. If absent, the strategy must always be
+   * requested.
+   */
+  readonly canAutoSelect?: (context: PlannerContext) => boolean;
+  readonly stages: (context: PlannerContext) => readonly StageDraft[];
+  /** Returns the expected state against which the run is verified. */
+  readonly targets: (context: PlannerContext) => PlannedTargets;
+  /** Returns the impact that approvers review. */
+  readonly effects: (context: PlannerContext) => PlanEffects;
+  /** Returns the dead member that the plan excludes, if any. */
+  readonly excludedMember?: (context: PlannerContext) => ExcludedMember | null;
+  /**
+   * Returns the equivalent manual commands, or null if the strategy cannot be reduced to commands. Requires that the
+   * strategy has no blockers.
+   */
+  readonly manualCommands?: (context: PlannerContext) => ManualCommandParams | null;
+  /** The strategy requires break-glass approval: one user from the break-glass list, with a reason. */
   readonly isBreakGlass?: true;
-  /** `--to` goes with it. */
-  readonly takesTarget?: true;
-  /** `--instances stop` goes with it. */
-  readonly heedsInstances?: true;
-  /** Where it leads, of an upgrade. */
-  readonly upgrade?: (view: PlannerView) => UpgradeFacts;
-  /** No way out of trouble: it is not named beside those that are. */
-  readonly isNoRecovery?: true;
-  /** An LXD that serves goes on: it does not become ready anew, and starts no instance. */
-  readonly leavesServing?: true;
+  /** The strategy accepts `--to`. */
+  readonly acceptsTarget?: true;
+  /** The strategy honors `--instances stop`. */
+  readonly canStopInstances?: true;
+  /** Returns the details of the upgrade target. Set only for `upgrade`. */
+  readonly upgrade?: (context: PlannerContext) => UpgradeFacts;
+  /** The strategy is not a recovery and is not listed among the recovery alternatives. */
+  readonly isNotRecovery?: true;
+  /** Online members stay online, so they do not become ready again and do not autostart instances. */
+  readonly keepsMembersOnline?: true;
 }

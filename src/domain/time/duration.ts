@@ -1,13 +1,14 @@
 /**
- * Spans of time, as they are read: what `words/spans.ts` writes, and what people write of their own accord, in chats and in files alike.
- * Whatever could mean two things is refused with what it could mean. Pure.
+ * Parses durations, both in the format that Lockstep prints and in the forms that users commonly type in chat and in
+ * configuration files. Ambiguous input is rejected with its possible meanings. Also defines the error types of duration
+ * and time parsing.
  */
-import type { SpanFault } from './duration-errors.ts';
+import type { DurationError } from './duration-errors.ts';
 import { err, ok, type Result } from '../common/result.ts';
 
-const NO_SPAN: SpanFault = { of: 'no-span' };
+const INVALID_DURATION: DurationError = { of: 'no-span' };
 
-/** Largest first, as they follow one another: `1 d 2 h 30 min`. */
+/** Units in the order in which they must appear, largest first: `1 d 2 h 30 min`. */
 const UNITS: readonly { readonly names: RegExp; readonly ms: number }[] = [
   { names: /^w(?:ks?|eeks?)?$/, ms: 604_800_000 },
   { names: /^d(?:ays?)?$/, ms: 86_400_000 },
@@ -16,40 +17,40 @@ const UNITS: readonly { readonly names: RegExp; readonly ms: number }[] = [
   { names: /^s(?:ecs?|econds?)?$/, ms: 1000 },
   { names: /^ms(?:ecs?)?$|^milliseconds?$/, ms: 1 },
 ];
-const LONG_UNIT = /^(?:mos?|months?|y(?:rs?|ears?)?)$/;
+const VARIABLE_LENGTH_UNIT = /^(?:mos?|months?|y(?:rs?|ears?)?)$/;
 const PART = /^\s*(?:,|and\b)?\s*(\d{1,9})(?:[.,](\d{1,9}))?\s*([a-z]*)\.?/;
 
-/** `90s`, `2h30`, `1.5 h`, `7 days`, `1w`, `PT90M` … in ms; else why not. */
-export function parseDuration(text: string): Result<number, SpanFault> {
-  let rest = normalised(text);
+/** Parses a duration such as `90s`, `2h30`, `1.5 h`, `7 days`, `1w` or `PT90M` into milliseconds. */
+export function parseDuration(text: string): Result<number, DurationError> {
+  let rest = normalizeDuration(text);
   if (rest === '') return err({ of: 'empty' });
   const [, hours, minutes] = /^([01]?\d|2[0-3]):([0-5]\d)$/.exec(rest) ?? [];
   if (hours !== undefined) return err({ of: 'time-of-day', hours: Number(hours), minutes: minutes ?? '' });
   let total = 0;
-  let last = -1;
+  let lastUnit = -1;
   while (rest !== '') {
     const [part, whole = '', decimals, name = ''] = PART.exec(rest) ?? [];
-    if (part === undefined) return err(NO_SPAN);
-    // `2h30`: the number counts the next smaller unit.
-    const isGlued = name === '' && last >= 0 && !/^\s/.test(rest);
-    const unit = isGlued ? last + 1 : UNITS.findIndex(({ names }) => names.test(name));
-    if (name === '' && !isGlued) {
-      const isAlone = /^(?:\s|$)/.test(rest.slice(part.length));
-      return err(isAlone ? { of: 'no-unit', count: whole } : NO_SPAN);
+    if (part === undefined) return err(INVALID_DURATION);
+    // In `2h30`, the trailing number is in the next smaller unit.
+    const hasImpliedUnit = name === '' && lastUnit >= 0 && !/^\s/.test(rest);
+    const unit = hasImpliedUnit ? lastUnit + 1 : UNITS.findIndex(({ names }) => names.test(name));
+    if (name === '' && !hasImpliedUnit) {
+      const isBareNumber = /^(?:\s|$)/.test(rest.slice(part.length));
+      return err(isBareNumber ? { of: 'no-unit', count: whole } : INVALID_DURATION);
     }
-    if (LONG_UNIT.test(name)) return err({ of: 'no-fixed-length' });
-    const size = UNITS[unit]?.ms;
-    if (size === undefined || unit <= last) return err(NO_SPAN);
+    if (VARIABLE_LENGTH_UNIT.test(name)) return err({ of: 'no-fixed-length' });
+    const unitMs = UNITS[unit]?.ms;
+    if (unitMs === undefined || unit <= lastUnit) return err(INVALID_DURATION);
     if (decimals?.length === 3) return err({ of: 'thousands', whole, decimals });
-    total += Number(`${whole}.${decimals ?? 0}`) * size;
-    last = unit;
+    total += Number(`${whole}.${decimals ?? 0}`) * unitMs;
+    lastUnit = unit;
     rest = rest.slice(part.length);
   }
   return ok(Math.round(total));
 }
 
-function normalised(text: string): string {
-  const plain = text
+function normalizeDuration(text: string): string {
+  const normalized = text
     .normalize('NFKC')
     .toLowerCase()
     .replace(/[\s,;!?]+$/, '')
@@ -57,7 +58,7 @@ function normalised(text: string): string {
     .replace(/^\s*(?:[+-]|for\s|in\s)\s*|\s+ago$/g, '')
     .replace(/^(?:the )?(?:last|past) (?=\d)/, '')
     .trim();
-  const iso = /^p(?:(\d+w)?(\d+d)?)(?:t(\d+h)?(\d+m)?(\d+(?:[.,]\d+)?s)?)?$/.exec(plain);
+  const iso = /^p(?:(\d+w)?(\d+d)?)(?:t(\d+h)?(\d+m)?(\d+(?:[.,]\d+)?s)?)?$/.exec(normalized);
   if (iso !== null) return iso.slice(1).filter(Boolean).join(' ');
-  return plain.replace(/^half an? /, '0.5 ').replace(/^(?:an?|one|(?:the )?(?:last|past)) (?=[a-z])/, '1 ');
+  return normalized.replace(/^half an? /, '0.5 ').replace(/^(?:an?|one|(?:the )?(?:last|past)) (?=[a-z])/, '1 ');
 }

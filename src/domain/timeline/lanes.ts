@@ -1,64 +1,73 @@
 /**
- * What each member did over time, and from that when the cluster was out: the values behind the picture and the impact. Pure.
- * A look sees a state, not the moment at which it began: that lies between the last look that saw something else (`since`) and
- * this one, and both ends stay in the value.
+ * Computes each member's state over time and, from that, the cluster's outages, for the timeline chart and the impact
+ * summary. A probe observes a state but not when it began. The change happened between the last probe that saw the
+ * previous state (`since`) and the probe that saw the new one, so both bounds are kept.
  */
-import { toldState, type MemberState, type TimelineEntry } from './timeline.ts';
+import { getReportedState, type MemberState, type TimelineEntry } from './timeline.ts';
 import type { ReportSubject, TimeRange } from './subject.ts';
 
-export interface Segment {
+export interface StateSegment {
   readonly state: MemberState;
-  /** First moment, ms UTC, at which it was seen so. */
+  /** When the state was first observed (epoch ms). */
   readonly from: number;
-  /** Last moment at which it was seen not to be so yet; equal to `from` where nothing was seen before, or the moment is known. */
+  /**
+   * When the previous state was last observed. Equal to `from` if there is no earlier observation or the exact time is
+   * known.
+   */
   readonly earliest: number;
-  /** When something else was seen, or the end of the range. */
+  /** When a different state was observed, or the end of the time range. */
   readonly to: number;
-  /** Entry that tells it. */
+  /** The sequence number of the entry that reports the state. */
   readonly sequence: number;
 }
 
-export interface Lane {
+export interface Swimlane {
   readonly cluster: string | null;
   readonly member: string;
-  /** Oldest first, without overlaps; nothing before the first look. */
-  readonly segments: readonly Segment[];
+  /** Oldest first and non-overlapping. There is no segment before the first probe. */
+  readonly segments: readonly StateSegment[];
 }
 
-/** What is not serving, each of which somebody has to wait for. `unknown` is neither. */
-const OUT: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched', 'unreachable']);
+/** The states that count as downtime. `unknown` counts as neither downtime nor uptime. */
+const DOWN_STATES: ReadonlySet<MemberState> = new Set([
+  'waiting',
+  'crash-looping',
+  'stopped',
+  'patched',
+  'unreachable',
+]);
 
-function isOut(state: MemberState): boolean {
-  return OUT.has(state);
+function isDownState(state: MemberState): boolean {
+  return DOWN_STATES.has(state);
 }
 
-/** One lane per member, those without any known state included. */
-export function lanesOf(subject: ReportSubject): readonly Lane[] {
+/** Builds one swimlane per member, including members without any known state. */
+export function buildSwimlanes(subject: ReportSubject): readonly Swimlane[] {
   const { range, members, states, cluster } = subject;
   const byMember = new Map<string, TimelineEntry[]>();
   for (const entry of states) {
     const key = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
-    const there = byMember.get(key);
-    if (there === undefined) byMember.set(key, [entry]);
-    else there.push(entry);
+    const existing = byMember.get(key);
+    if (existing === undefined) byMember.set(key, [entry]);
+    else existing.push(entry);
   }
   if (cluster !== null)
-    return members.map((member) => laneOf(cluster, member, byMember.get(`${cluster}/${member}`), range));
+    return members.map((member) => buildSwimlane(cluster, member, byMember.get(`${cluster}/${member}`), range));
   return [...byMember.values()].flatMap((entries) => {
     const [first] = entries;
-    return first?.member == null ? [] : [laneOf(first.cluster, first.member, entries, range)];
+    return first?.member == null ? [] : [buildSwimlane(first.cluster, first.member, entries, range)];
   });
 }
 
-function laneOf(
+function buildSwimlane(
   cluster: string | null,
   member: string,
   entries: readonly TimelineEntry[] | undefined,
   range: TimeRange | null,
-): Lane {
+): Swimlane {
   if (range === null || entries === undefined) return { cluster, member, segments: [] };
-  const segments: Segment[] = [];
-  const changes = changesIn(entries).filter(({ happenedAt }) => happenedAt <= range.to);
+  const segments: StateSegment[] = [];
+  const changes = listStateChanges(entries).filter(({ happenedAt }) => happenedAt <= range.to);
   for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
     const to = changes[at + 1]?.happenedAt ?? range.to;
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
@@ -70,39 +79,47 @@ function laneOf(
   return { cluster, member, segments };
 }
 
-/** What a step saw, the next look sees again: the first of them tells when it began. */
-function changesIn(entries: readonly TimelineEntry[]): readonly (TimelineEntry & { readonly state: MemberState })[] {
-  let before: MemberState | null = null;
+/**
+ * Returns only the entries that change the state. A step and the next probe may report the same state, and the first
+ * report marks its start.
+ */
+function listStateChanges(
+  entries: readonly TimelineEntry[],
+): readonly (TimelineEntry & { readonly state: MemberState })[] {
+  let previous: MemberState | null = null;
   return entries.flatMap((entry) => {
-    const state = toldState(entry);
-    if (state === null || state === before) return [];
-    before = state;
+    const state = getReportedState(entry);
+    if (state === null || state === previous) return [];
+    previous = state;
     return [{ ...entry, state }];
   });
 }
 
-/** As with a segment, its ends are known only as well as somebody looked: it lasted from `from` to `until` at least. */
+/** A period of downtime. Its bounds are only as precise as the probes: it lasted at least from `from` to `until`. */
 export interface Outage extends TimeRange {
-  /** Last moment at which it had not begun yet. */
+  /** The last time at which the outage was observed not to have started. */
   readonly earliest: number;
-  /** Last moment at which it was still so; it ended between this and `to`. */
+  /** The last time at which the outage was still observed. It ended between this time and `to`. */
   readonly until: number;
-  /** No member whose state is known serves. */
+  /** Whether all members with a known state were offline. */
   readonly whole: boolean;
 }
 
-/** Times in which at least one member was seen not to serve, cut where it begins or ends to be all of them. */
-export function outagesOf(lanes: readonly Lane[]): readonly Outage[] {
-  const found: Outage[] = [];
+/**
+ * Returns the periods in which at least one member was offline. A period is split wherever a partial outage becomes a
+ * full outage, or the reverse.
+ */
+export function findOutages(lanes: readonly Swimlane[]): readonly Outage[] {
+  const result: Outage[] = [];
   for (const { from, to, earliest, until, out, known } of sweep(lanes)) {
     if (out === 0) continue;
     const whole = out === known;
-    const before = found.at(-1);
-    if (before !== undefined && before.to === from && before.whole === whole)
-      found[found.length - 1] = { ...before, to, until };
-    else found.push({ from, to, earliest, until, whole });
+    const previous = result.at(-1);
+    if (previous !== undefined && previous.to === from && previous.whole === whole)
+      result[result.length - 1] = { ...previous, to, until };
+    else result.push({ from, to, earliest, until, whole });
   }
-  return found;
+  return result;
 }
 
 interface Slice extends Omit<Outage, 'whole'> {
@@ -110,72 +127,74 @@ interface Slice extends Omit<Outage, 'whole'> {
   readonly known: number;
 }
 
-interface Turn {
-  /** Since when what turns here may have been so. */
+interface Transition {
+  /** The earliest time at which this transition can have happened. */
   readonly earliest: number;
   readonly out: number;
   readonly known: number;
 }
 
-function sweep(lanes: readonly Lane[]): readonly Slice[] {
-  const turns = new Map<number, Turn>();
-  const turn = (at: number, earliest: number, out: number, known: number): void => {
-    const there = turns.get(at) ?? { earliest, out: 0, known: 0 };
-    turns.set(at, {
-      earliest: Math.min(there.earliest, earliest),
-      out: there.out + out,
-      known: there.known + known,
+function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
+  const transitions = new Map<number, Transition>();
+  const addTransition = (at: number, earliest: number, out: number, known: number): void => {
+    const existing = transitions.get(at) ?? { earliest, out: 0, known: 0 };
+    transitions.set(at, {
+      earliest: Math.min(existing.earliest, earliest),
+      out: existing.out + out,
+      known: existing.known + known,
     });
   };
   for (const { segments } of lanes) {
     for (const [index, { state, from, earliest, to }] of segments.entries()) {
       if (state === 'unknown') continue;
-      turn(from, earliest, isOut(state) ? 1 : 0, 1);
-      turn(to, segments[index + 1]?.earliest ?? to, isOut(state) ? -1 : 0, -1);
+      addTransition(from, earliest, isDownState(state) ? 1 : 0, 1);
+      addTransition(to, segments[index + 1]?.earliest ?? to, isDownState(state) ? -1 : 0, -1);
     }
   }
-  const moments = [...turns.entries()].sort(([a], [b]) => a - b);
+  const sorted = [...transitions.entries()].sort(([a], [b]) => a - b);
   let [out, known] = [0, 0];
-  return moments.flatMap(([from, begin], index) => {
+  return sorted.flatMap(([from, begin], index) => {
     out += begin.out;
     known += begin.known;
-    const [to, end] = moments[index + 1] ?? [];
+    const [to, end] = sorted[index + 1] ?? [];
     if (to === undefined || end === undefined) return [];
     return [{ from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
   });
 }
 
-/** How long something lasted, ms: no shorter, and no longer. Both are the same where its beginning and its end are known. */
-export interface Length {
+/** The lower and upper bounds of a duration, in ms. They are equal if the exact start and end are known. */
+export interface DurationRange {
   readonly least: number;
   readonly most: number;
 }
 
-export function lengthOf(outages: readonly Pick<Outage, 'from' | 'to' | 'earliest' | 'until'>[]): Length {
-  let [least, most] = [0, 0];
-  for (const { from, to, earliest, until } of joined(outages)) {
-    least += Math.max(0, until - from);
-    most += to - earliest;
+export function getOutageDuration(
+  outages: readonly Pick<Outage, 'from' | 'to' | 'earliest' | 'until'>[],
+): DurationRange {
+  let [min, max] = [0, 0];
+  for (const { from, to, earliest, until } of mergeAdjacent(outages)) {
+    min += Math.max(0, until - from);
+    max += to - earliest;
   }
-  return { least, most };
+  return { least: min, most: max };
 }
 
-/** What follows without a break is one: what is not known of the moment between them is no part of its length. */
-function joined<T extends Pick<Outage, 'from' | 'to' | 'until'>>(ranges: readonly T[]): readonly T[] {
-  const found: T[] = [];
+/** Merges adjacent ranges, so that the uncertainty at their boundary is not counted. */
+function mergeAdjacent<T extends Pick<Outage, 'from' | 'to' | 'until'>>(ranges: readonly T[]): readonly T[] {
+  const result: T[] = [];
   for (const range of ranges) {
-    const before = found.at(-1);
-    if (before?.to === range.from) found[found.length - 1] = { ...before, to: range.to, until: range.until };
-    else found.push(range);
+    const previous = result.at(-1);
+    if (previous?.to === range.from) result[result.length - 1] = { ...previous, to: range.to, until: range.until };
+    else result.push(range);
   }
-  return found;
+  return result;
 }
 
-/** How long that member was seen not to serve. */
-export function outOf({ segments }: Lane): Length {
-  return lengthOf(
+/** Returns how long the member was observed to be offline. */
+export function getMemberDowntime({ segments }: Swimlane): DurationRange {
+  return getOutageDuration(
     segments.flatMap((segment, index) =>
-      isOut(segment.state) ? [{ ...segment, until: segments[index + 1]?.earliest ?? segment.to }] : [],
+      isDownState(segment.state) ? [{ ...segment, until: segments[index + 1]?.earliest ?? segment.to }] : [],
     ),
   );
 }

@@ -1,94 +1,102 @@
 /**
- * What an export is about, as one value for every format: entries in the order in which things happened, the runs and the
- * incident they belong to, the members, and what members did before the first of them. Holds no format: whatever two formats
- * could say differently is decided here or in `lanes.ts`.
+ * The format-independent content of an export: entries in chronological order, their runs and incident, the members,
+ * and the members' states before the first entry. Anything on which two export formats could disagree is decided here
+ * or in `swimlanes.ts`.
  */
 import type { Incident } from '../incident/incident.ts';
 import type { Run } from '../run/run.ts';
 import { orderTimeline, type OrderedEntry } from './timeline-order.ts';
-import { toldState, type TimelineEntry } from './timeline.ts';
+import { getReportedState, type TimelineEntry } from './timeline.ts';
 
-export type SubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
+export type ReportSubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
 
-/** The chain's last entry. */
-interface Head {
+/** The last entry of the hash chain. */
+interface ChainHead {
   readonly sequence: number;
   readonly hash: string;
 }
 
-export interface SubjectInput {
-  readonly kind: SubjectKind;
-  /** `i4k2x9a`, `r4k2x9a`, `prod`, `everything`. */
+export interface ReportSubjectInput {
+  readonly kind: ReportSubjectKind;
+  /** For example `i4k2x9a`, `r4k2x9a`, `prod` or `everything`. */
   readonly name: string;
-  /** Null when it is about several. */
+  /** Null if the export covers several clusters. */
   readonly cluster: string | null;
-  /** When it is made, ms UTC. */
+  /** When the export was generated (epoch ms). */
   readonly madeAt: number;
-  /** `Lockstep 0.1.0`. */
+  /** For example `Lockstep 0.1.0`. */
   readonly generator: string;
   /** In any order. */
   readonly entries: readonly TimelineEntry[];
-  /** In configuration order; members that only entries name come after them. */
+  /** In configuration order. Members that appear only in entries are appended. */
   readonly members: readonly string[];
-  /** The runs that the entries speak of, in any order. */
+  /** The runs that the entries refer to, in any order. */
   readonly runs: readonly Run[];
   readonly incident: Incident | null;
-  /** Of the whole chain when it is made; null when it is empty. */
-  readonly head: Head | null;
-  /** Entries that tell what a member does, which the subject itself may lack: those of its clusters, in any order. */
+  /** The head of the whole hash chain at export time. Null if the timeline is empty. */
+  readonly head: ChainHead | null;
+  /**
+   * The member state entries of the covered clusters, in any order. They may include entries that are not in `entries`.
+   */
   readonly states: readonly TimelineEntry[];
 }
 
-/** ms UTC, both ends included. */
+/** Epoch ms, inclusive at both ends. */
 export interface TimeRange {
   readonly from: number;
   readonly to: number;
 }
 
-export interface ReportSubject extends Omit<SubjectInput, 'entries' | 'states'> {
+export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'states'> {
   readonly entries: readonly OrderedEntry[];
-  /** By when they happened; each once. */
+  /** In chronological order, without duplicates. */
   readonly states: readonly TimelineEntry[];
-  /** From the first thing that happened to the last, or to when it was made while it goes on; null without entries. */
+  /**
+   * From the first event to the last, or to the export time if the incident or run is still in progress. Null if there
+   * are no entries.
+   */
   readonly range: TimeRange | null;
 }
 
-export function createSubject(input: SubjectInput): ReportSubject {
+export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
   const states = orderTimeline([...input.states, ...input.entries])
     .map(({ entry }) => entry)
-    .filter((entry) => toldState(entry) !== null);
+    .filter((entry) => getReportedState(entry) !== null);
   return {
     ...input,
     entries,
     states,
-    members: membersOf(input),
+    members: listMembers(input),
     runs: [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id)),
-    range: rangeOf(input, entries),
+    range: getTimeRange(input, entries),
   };
 }
 
-function membersOf({ members, entries }: SubjectInput): readonly string[] {
-  const named = entries.flatMap(({ member }) => (member === null ? [] : [member as string]));
-  const known = new Set(members);
-  return [...members, ...[...new Set(named)].filter((name) => !known.has(name)).sort(compare)];
+function listMembers({ members, entries }: ReportSubjectInput): readonly string[] {
+  const mentioned = entries.flatMap(({ member }) => (member === null ? [] : [member as string]));
+  const configured = new Set(members);
+  return [...members, ...[...new Set(mentioned)].filter((name) => !configured.has(name)).sort(compare)];
 }
 
-function rangeOf(input: SubjectInput, entries: readonly OrderedEntry[]): TimeRange | null {
+function getTimeRange(input: ReportSubjectInput, entries: readonly OrderedEntry[]): TimeRange | null {
   const first = entries[0]?.entry;
   const last = entries.at(-1)?.entry;
   if (first === undefined || last === undefined) return null;
-  const to = goesOn(input) ? Math.max(last.happenedAt, input.madeAt) : last.happenedAt;
+  const to = isOngoing(input) ? Math.max(last.happenedAt, input.madeAt) : last.happenedAt;
   return { from: first.happenedAt, to };
 }
 
-/** While an incident or a run is not over, what was last seen is how it is. */
-function goesOn({ kind, incident, runs }: SubjectInput): boolean {
+/**
+ * Returns whether the incident or run is still in progress, in which case the last observed states are assumed to
+ * persist.
+ */
+function isOngoing({ kind, incident, runs }: ReportSubjectInput): boolean {
   if (kind === 'incident') return incident !== null && incident.state !== 'resolved';
   return kind === 'run' && runs.some(({ endedAt }) => endedAt === null);
 }
 
-/** By code units: the same on every machine. */
+/** Compares by code unit, so that the order does not depend on the locale. */
 function compare(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;

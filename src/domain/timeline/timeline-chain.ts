@@ -1,27 +1,27 @@
 /**
- * The timeline's chain: each entry carries a hash over the one before and over itself. Owns what is hashed and how a chain is
- * checked; holds no storage. It shows that an entry in the middle was changed, left out or put in. A cut tail, or an older copy
- * of the whole, is a valid chain: only a head kept elsewhere (`expected`) shows that.
+ * The timeline's hash chain: each entry's hash covers the entry and the previous hash. Verification detects an entry
+ * that was modified, removed or inserted. A truncated tail or an older copy of the whole timeline is still a valid
+ * chain, and can be detected only with a head hash stored elsewhere (`expected`).
  */
 import { canonicalJson, sha256 } from '../common/canonical.ts';
-import { extrasOf, type TimelineEntry } from './timeline.ts';
+import { pickExtras, type TimelineEntry } from './timeline.ts';
 
-/** What the first entry carries as its previous hash. */
+/** The previous hash of the first entry. */
 export const GENESIS_HASH = '0'.repeat(64);
 
 export type UnhashedEntry = Omit<TimelineEntry, 'hash' | 'previousHash'>;
 
-/** SHA-256 (hex) over the previous hash and the canonical form of every other field. */
-export function entryHash(previousHash: string, entry: UnhashedEntry): string {
-  return sha256(`${previousHash}\n${canonicalEntry(entry)}`);
+/** Returns the hex SHA-256 of the previous hash and the canonical JSON of all other fields. */
+export function computeEntryHash(previousHash: string, entry: UnhashedEntry): string {
+  return sha256(`${previousHash}\n${toCanonicalEntry(entry)}`);
 }
 
 /**
- * `canonicalJson` of what is hashed, in one call: the keys stand in their order here, and an absent one is left out. Every durable
- * append waits for it.
+ * Equivalent to `canonicalJson` of the hashed fields, but uses a single `JSON.stringify` call because every append
+ * waits for it. The keys below must stay sorted. Undefined fields are omitted.
  */
-export function canonicalEntry(entry: UnhashedEntry): string {
-  const { author, corrects, finding, includes, link, members, says, since, state } = extrasOf(entry);
+export function toCanonicalEntry(entry: UnhashedEntry): string {
+  const { author, corrects, finding, includes, link, members, says, since, state } = pickExtras(entry);
   return JSON.stringify({
     actor: entry.actor,
     author,
@@ -38,7 +38,7 @@ export function canonicalEntry(entry: UnhashedEntry): string {
     members,
     recordedAt: entry.recordedAt,
     run: entry.run,
-    says: says === undefined ? undefined : inOrder(says),
+    says: says === undefined ? undefined : sortKeys(says),
     sequence: entry.sequence,
     since,
     state,
@@ -46,8 +46,8 @@ export function canonicalEntry(entry: UnhashedEntry): string {
   });
 }
 
-/** The same value with its keys in order. */
-function inOrder(value: unknown): unknown {
+/** Returns a copy of the value with its keys sorted. */
+function sortKeys(value: unknown): unknown {
   return JSON.parse(canonicalJson(value));
 }
 
@@ -55,12 +55,12 @@ export type ChainVerdict =
   | { readonly kind: 'intact'; readonly entries: number; readonly head: string }
   | {
       readonly kind: 'broken';
-      /** The first entry that doesn't fit; 0 when it is the head that doesn't. */
+      /** The sequence number of the first invalid entry, or 0 if the expected head was not found. */
       readonly sequence: number;
       readonly reason: 'gap' | 'previous-hash' | 'hash' | 'head';
     };
 
-/** The entry before the first. */
+/** A position in the hash chain, used as the predecessor of the first entry to verify. */
 export interface ChainLink {
   readonly sequence: number;
   readonly hash: string;
@@ -69,8 +69,8 @@ export interface ChainLink {
 export const GENESIS: ChainLink = { sequence: 0, hash: GENESIS_HASH };
 
 /**
- * Checks a whole chain, oldest first, from its first entry or from the one after `after`. With `expected`, a head noted at an earlier
- * time, the chain must also contain an entry with that hash.
+ * Verifies the hash chain, oldest entry first, from the beginning or from the entry that follows `after`. If `expected`
+ * (a head hash recorded earlier) is given, the chain must also contain an entry with that hash.
  */
 export function verifyChain(
   entries: Iterable<TimelineEntry>,
@@ -78,16 +78,18 @@ export function verifyChain(
   after: ChainLink = GENESIS,
 ): ChainVerdict {
   let head = after.hash;
-  let met = expected === null || expected === after.hash;
+  let hasExpectedHead = expected === null || expected === after.hash;
   let { sequence } = after;
   for (const entry of entries) {
     sequence += 1;
     const broken = findBreak(entry, sequence, head);
     if (broken !== undefined) return { kind: 'broken', sequence, reason: broken };
     head = entry.hash;
-    if (head === expected) met = true;
+    if (head === expected) hasExpectedHead = true;
   }
-  return met ? { kind: 'intact', entries: sequence, head } : { kind: 'broken', sequence: 0, reason: 'head' };
+  return hasExpectedHead
+    ? { kind: 'intact', entries: sequence, head }
+    : { kind: 'broken', sequence: 0, reason: 'head' };
 }
 
 function findBreak(
@@ -97,5 +99,5 @@ function findBreak(
 ): 'gap' | 'previous-hash' | 'hash' | undefined {
   if (entry.sequence !== sequence) return 'gap';
   if (entry.previousHash !== previous) return 'previous-hash';
-  return entry.hash === entryHash(previous, entry) ? undefined : 'hash';
+  return entry.hash === computeEntryHash(previous, entry) ? undefined : 'hash';
 }

@@ -1,44 +1,47 @@
 /**
- * The order in which a timeline is read: by when things happened, whatever order they were recorded in. Pure. One set of entries
- * has one order, however it was collected: the same entry twice counts once, equal moments keep the order of their numbers.
- * Nothing is taken out: a corrected entry stays where it is and knows what corrects it.
+ * Sorts timeline entries by when they happened, regardless of when they were recorded. The result does not depend on
+ * the input order: duplicates are dropped, and ties are broken by sequence number. A corrected entry stays in place and
+ * lists its corrections.
  */
 import type { TimelineEntry } from './timeline.ts';
 
-/** An entry counts as late when it was recorded this much after it happened, in ms; less is the work of writing it down. */
-export const LATE_MS = 60_000;
+/**
+ * An entry counts as late if it was recorded at least this long after the event. Shorter delays are normal processing
+ * time.
+ */
+export const LATE_THRESHOLD_MS = 60_000;
 
 export interface OrderedEntry {
   readonly entry: TimelineEntry;
-  /** How long after it happened it was recorded, ms; null when it is not late. */
+  /** The delay between the event and its recording, or null if the entry is not late. */
   readonly lateMs: number | null;
-  /** Sequences of the entries that correct this one, oldest first. */
+  /** The sequence numbers of the entries that correct this entry, oldest first. */
   readonly correctedBy: readonly number[];
 }
 
 export function orderTimeline(entries: readonly TimelineEntry[]): readonly OrderedEntry[] {
   const bySequence = new Map(entries.map((entry) => [entry.sequence, entry]));
   const unique = [...bySequence.values()].sort((a, b) => a.happenedAt - b.happenedAt || a.sequence - b.sequence);
-  const corrections = correctionsOf(unique);
+  const corrections = indexCorrections(unique);
   return unique.map((entry) => ({
     entry,
-    lateMs: lateBy(entry),
+    lateMs: getRecordingDelayMs(entry),
     correctedBy: corrections.get(entry.sequence) ?? [],
   }));
 }
 
-/** Null when it was written down as it happened. */
-export function lateBy(entry: Pick<TimelineEntry, 'happenedAt' | 'recordedAt'>): number | null {
-  const late = entry.recordedAt - entry.happenedAt;
-  return late >= LATE_MS ? late : null;
+/** Returns the recording delay in ms, or null if the entry is not late. */
+export function getRecordingDelayMs(entry: Pick<TimelineEntry, 'happenedAt' | 'recordedAt'>): number | null {
+  const delay = entry.recordedAt - entry.happenedAt;
+  return delay >= LATE_THRESHOLD_MS ? delay : null;
 }
 
-/** An entry can correct only what was recorded before it. */
-function correctionsOf(entries: readonly TimelineEntry[]): ReadonlyMap<number, readonly number[]> {
-  const found = new Map<number, readonly number[]>();
+/** Maps each corrected entry to its corrections. An entry can correct only an earlier entry. */
+function indexCorrections(entries: readonly TimelineEntry[]): ReadonlyMap<number, readonly number[]> {
+  const byTarget = new Map<number, readonly number[]>();
   for (const { sequence, corrects } of [...entries].sort((a, b) => a.sequence - b.sequence)) {
     if (corrects === undefined || corrects >= sequence) continue;
-    found.set(corrects, [...(found.get(corrects) ?? []), sequence]);
+    byTarget.set(corrects, [...(byTarget.get(corrects) ?? []), sequence]);
   }
-  return found;
+  return byTarget;
 }

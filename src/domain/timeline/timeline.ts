@@ -1,10 +1,10 @@
 /**
- * Timeline entries: append-only, each with when it happened and when it was recorded, chained by hash. Owns the types;
- * `timeline-chain.ts` computes and checks the chain.
+ * Timeline entry types. The timeline is append-only and hash-chained, and each entry has both an event time and a
+ * recording time. `timeline-chain.ts` computes and verifies the chain.
  */
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
-import type { EntrySays, WatchSays } from '../message-params/entry.ts';
+import type { EntryPayload, WatchEvent } from '../message-params/entry.ts';
 
 export const TIMELINE_KINDS = [
   'finding-appeared',
@@ -45,10 +45,13 @@ export const TIMELINE_KINDS = [
 ] as const;
 export type TimelineKind = (typeof TIMELINE_KINDS)[number];
 
-/** How the text of a break-glass approval begins, so that nobody overlooks it. */
-export const BREAK_GLASS_MARK = 'BREAK-GLASS';
+/** The prefix of a break-glass approval's text, which makes it stand out. */
+export const BREAK_GLASS_PREFIX = 'BREAK-GLASS';
 
-/** What a member does, as a look saw it. `patched`: a correction waits in its directory and LXD has not started since. */
+/**
+ * The observed states of a member. `serving` means online. `patched` means that a patch file is in place and LXD has
+ * not started since.
+ */
 export const MEMBER_STATES = [
   'serving',
   'waiting',
@@ -60,68 +63,81 @@ export const MEMBER_STATES = [
 ] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
 
-/** What only some entries have: absent, never null, where there is none, so that older entries keep their hash. */
+/** Optional entry fields. They are omitted rather than null, so that the hashes of older entries stay valid. */
 export interface TimelineExtras {
   /**
-   * The last moment, ms UTC, at which it was seen not to be so yet: what a probe tells happened between `since` and `happenedAt`.
-   * Absent where the moment itself is known (a log line, something that Lockstep or a person did) or nothing was seen before.
+   * For a change detected by a probe, the last time that the previous state was observed (epoch ms). The change
+   * happened between `since` and `happenedAt`. Absent if the exact time is known (a log line, or an action by Lockstep
+   * or a user) or there is no earlier observation.
    */
   readonly since?: number;
-  /** Sequence of the entry that this one corrects. */
+  /** The sequence number of the entry that this entry corrects. */
   readonly corrects?: number;
-  /** What `member` does from now on: of `member-state`, and of `step-done` where the step saw it. */
+  /**
+   * The new state of `member`. Set on `member-state` entries, and on `step-done` entries if the step observed the
+   * state.
+   */
   readonly state?: MemberState;
-  /** Of `finding-appeared` and `finding-cleared`, with `members`. */
+  /** Set on `finding-appeared` and `finding-cleared` entries, together with `members`. */
   readonly finding?: FindingKind;
   readonly members?: readonly MemberName[];
-  /** Of `incident-opened` and `incident-reopened`: entries that were there before it and led to it; its timeline has them too. */
+  /**
+   * Set on `incident-opened` and `incident-reopened` entries: the sequence numbers of the earlier entries that led up
+   * to the incident. The incident's timeline includes them.
+   */
   readonly includes?: readonly number[];
-  /** What its text says, as values: what is decided on. Absent in entries from before they were kept, and where nobody asks. */
-  readonly says?: readonly EntrySays[];
-  /** Who wrote the message that a note quotes; hostile. */
+  /**
+   * The structured payloads behind `text`. Code must base decisions on these, not on the text. Absent in legacy entries
+   * and in entries whose content no code inspects.
+   */
+  readonly says?: readonly EntryPayload[];
+  /** The author of the message that a note quotes. Untrusted. */
   readonly author?: string;
-  /** Where that message stands; hostile. */
+  /** A link to the message that a note quotes. Untrusted. */
   readonly link?: string;
 }
 
 export interface NewTimelineEntry extends TimelineExtras {
-  /** When it happened, ms UTC. */
+  /** When the event happened (epoch ms). */
   readonly happenedAt: number;
   readonly kind: TimelineKind;
   readonly cluster: ClusterName | null;
   readonly run: RunId | null;
   readonly incident: IncidentId | null;
   readonly member: MemberName | null;
-  /** Who: a principal as described, or `lockstep`. */
+  /** The display name of the acting principal, or `lockstep`. */
   readonly actor: string;
   /** One or two sentences. */
   readonly text: string;
-  /** Remote output or a quotation, at most 2 kB; hostile. */
+  /** Member output or a quoted message, at most 2 kB. Untrusted. */
   readonly evidence: string | null;
 }
 
-/** One whose words are still to be made: a store does that, since only there it is known what happened. */
-export interface UntoldEntry extends Omit<NewTimelineEntry, 'text' | 'says'> {
-  readonly says: Exclude<EntrySays, WatchSays>;
+/**
+ * An entry whose text has not been rendered yet. The store renders it, because the outcome is known only within the
+ * store's transaction.
+ */
+export interface UnrenderedEntry extends Omit<NewTimelineEntry, 'text' | 'says'> {
+  readonly says: Exclude<EntryPayload, WatchEvent>;
 }
 
 export interface TimelineEntry extends NewTimelineEntry {
-  /** 1, 2, 3, … without gaps. */
+  /** Consecutive, starting at 1. */
   readonly sequence: number;
   readonly recordedAt: number;
-  /** SHA-256 (hex) over the previous hash and the canonical form of this entry. */
+  /** Hex SHA-256 of the previous hash and the canonical JSON of this entry. */
   readonly hash: string;
   readonly previousHash: string;
 }
 
-/** What the entry tells of its member, as a look or a step saw it; null where it tells nothing of one. */
-export function toldState({ kind, member, state }: TimelineEntry): MemberState | null {
+/** Returns the member state that the entry reports, as observed by a probe or a step. Null if it reports none. */
+export function getReportedState({ kind, member, state }: TimelineEntry): MemberState | null {
   if (member === null || state === undefined) return null;
   return kind === 'member-state' || kind === 'step-done' ? state : null;
 }
 
-/** The extras of an entry, those that it has. */
-export function extrasOf(entry: TimelineExtras): TimelineExtras {
+/** Returns the optional fields that are set on an entry. */
+export function pickExtras(entry: TimelineExtras): TimelineExtras {
   const { since, corrects, state, finding, members, includes, says, author, link } = entry;
   return {
     ...(since === undefined ? {} : { since }),

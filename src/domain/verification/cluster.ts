@@ -1,25 +1,25 @@
 /**
- * The end as the cluster shows it: the database's schema unchanged, each member's status as it should be, and heartbeats that go
- * on after all were ready. Equal rows and ONLINE alone prove nothing.
+ * Cluster-level verification: the database has the planned schema, each member has the expected status, and heartbeats
+ * continue after all members are ready. Matching rows and an ONLINE status alone do not prove recovery.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
-import type { EndQuestion, Unmet } from './types.ts';
+import type { VerificationInput, UnmetCondition } from './types.ts';
 import { restoresHealing } from '../plan/plan.ts';
 
-export function checkCluster(question: EndQuestion): readonly Unmet[] {
+export function checkCluster(input: VerificationInput): readonly UnmetCondition[] {
   return [
-    ...checkSchema(question),
-    ...checkGivenUp(question),
-    ...checkHealing(question),
-    ...question.plan.baseline.targets.flatMap((target) => [
-      ...checkStatus(question, target),
-      ...checkHeartbeats(question, target.member),
+    ...checkSchema(input),
+    ...checkExcludedMember(input),
+    ...checkHealing(input),
+    ...input.plan.baseline.targets.flatMap((target) => [
+      ...checkStatus(input, target),
+      ...checkHeartbeats(input, target.member),
     ]),
   ];
 }
 
-function checkSchema({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
+function checkSchema({ plan, diagnosis }: VerificationInput): readonly UnmetCondition[] {
   const rows = diagnosis.rows;
   if (rows === null || rows.source !== 'live') {
     return [{ code: 'no-live-rows', member: null, lasting: false }];
@@ -36,20 +36,23 @@ function checkSchema({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
   ];
 }
 
-/** Every member that reads the live database reads what was there before the run. */
-function checkHealing({ plan, observation, settingsAreBack }: EndQuestion): readonly Unmet[] {
+/** Every member that can read the live database must report the original healing threshold. */
+function checkHealing({ plan, observation, settingsAreBack }: VerificationInput): readonly UnmetCondition[] {
   const wanted = plan.healingS;
   if (wanted === undefined || settingsAreBack !== true || !restoresHealing(plan)) return [];
-  const read = observation.members.flatMap(({ facts }) =>
+  const thresholds = observation.members.flatMap(({ facts }) =>
     facts?.nodes?.source === 'live' && facts.settings !== null ? [facts.settings.healingThresholdS ?? 0] : [],
   );
-  const other = read.find((value) => value !== wanted);
-  if (read.length > 0 && other === undefined) return [];
+  const other = thresholds.find((value) => value !== wanted);
+  if (thresholds.length > 0 && other === undefined) return [];
   return [{ code: 'healing', member: null, seconds: other ?? null, before: wanted, lasting: false }];
 }
 
-/** All that can be said of a member that was given up: its row. It is not looked at, and it must not have written again. */
-function checkGivenUp({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
+/**
+ * An excluded member is not probed, so only its row is checked. The row must have the planned value, which shows that
+ * the member has not rewritten it.
+ */
+function checkExcludedMember({ plan, diagnosis }: VerificationInput): readonly UnmetCondition[] {
   const { givenUp } = plan;
   const row = diagnosis.rows?.rows.find(({ id }) => id === givenUp?.rowId);
   if (givenUp === undefined || row?.apiExtensions === givenUp.extensions) return [];
@@ -58,29 +61,32 @@ function checkGivenUp({ plan, diagnosis }: EndQuestion): readonly Unmet[] {
 }
 
 /**
- * Whichever member lists it: `Online`, or `Evacuated` for one whose row says so. From 5.21.4 on LXD lists every member as `Blocked`
- * while rows differ, which they rightly do after `sql-live` on different binaries.
+ * Every member's cluster list must show the target as `Online`, or as `Evacuated` if its row says so. LXD 5.21.4 and
+ * later list all members as `Blocked` while rows differ, which is expected after `sql-live` on mixed binaries.
  */
-function checkStatus({ plan, observation, diagnosis }: EndQuestion, target: MemberTarget): readonly Unmet[] {
+function checkStatus(
+  { plan, observation, diagnosis }: VerificationInput,
+  target: MemberTarget,
+): readonly UnmetCondition[] {
   const { member } = target;
   const evacuated = diagnosis.rows?.rows.find(({ id }) => id === target.rowId)?.state === 'evacuated';
   const wanted = evacuated ? 'evacuated' : 'online';
   const lists = observation.members.flatMap(({ facts }) => (facts?.clusterList ? [facts.clusterList] : []));
-  const said = lists.map((list) => list.find(({ name }) => name === member)?.status.toLowerCase() ?? 'missing');
+  const statuses = lists.map((list) => list.find(({ name }) => name === member)?.status.toLowerCase() ?? 'missing');
   const counts = new Set(diagnosis.rows?.rows.map(({ apiExtensions }) => apiExtensions));
   const mayBlock = plan.strategy === 'sql-live' && counts.size > 1;
-  const isFine = (status: string): boolean => status === wanted || (mayBlock && status === 'blocked');
-  const odd = said.find((status) => !isFine(status));
-  if (said.length > 0 && odd === undefined) return [];
-  return [{ code: 'status', member, listed: odd ?? null, lasting: false }];
+  const isAcceptable = (status: string): boolean => status === wanted || (mayBlock && status === 'blocked');
+  const unexpected = statuses.find((status) => !isAcceptable(status));
+  if (statuses.length > 0 && unexpected === undefined) return [];
+  return [{ code: 'status', member, listed: unexpected ?? null, lasting: false }];
 }
 
-/** Two advances, one of them later than the moment at which all were ready. */
-function checkHeartbeats({ history }: EndQuestion, member: MemberName): readonly Unmet[] {
-  const seen = history.heartbeats[member] ?? [];
-  const advances = Math.max(0, seen.length - 1);
+/** The member's heartbeat must advance twice, at least once after all members became ready. */
+function checkHeartbeats({ history }: VerificationInput, member: MemberName): readonly UnmetCondition[] {
+  const heartbeats = history.heartbeats[member] ?? [];
+  const advances = Math.max(0, heartbeats.length - 1);
   const atReady = history.heartbeatsAtReady[member] ?? null;
-  const later = history.allReadyAt !== null && atReady !== null && (seen.at(-1) ?? 0) > atReady;
+  const later = history.allReadyAt !== null && atReady !== null && (heartbeats.at(-1) ?? 0) > atReady;
   if (advances >= 2 && later) return [];
   return [{ code: 'heartbeat', member, advances, isSinceReady: later, lasting: false }];
 }

@@ -1,8 +1,10 @@
 /**
- * Whether a run's end is what was planned (recovery rules, "After"): all of it or nothing. Pure: the engine probes, folds each
- * observation into a history and asks again until nothing is missing, something is lost for good, or the time is over.
+ * Verifies that a run reached its planned final state. Every condition must be met. These functions are pure: the
+ * engine probes the cluster, adds each observation to a history, and verifies again until all conditions are met, one
+ * fails permanently, or the timeout expires.
  *
- * `NRestarts` is judged over the time of the verification, which lasts two heartbeats anyway, and not over a fixed minute.
+ * systemd's `NRestarts` is monitored for the duration of the verification, which spans at least two heartbeats, instead
+ * of for a fixed minute.
  */
 import type { DaemonPhase, Diagnosis } from '../diagnosis/types.ts';
 import type { MemberName } from '../common/ids.ts';
@@ -11,47 +13,47 @@ import type { MemberTarget } from '../plan/baseline.ts';
 import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
 import { checkMember } from './member.ts';
-import type { EndQuestion, StartRecord, Unmet, VerifyHistory } from './types.ts';
+import type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 
-export type { EndQuestion, StartRecord, Unmet, VerifyHistory } from './types.ts';
+export type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 
 const DEFAULT_OFFLINE_THRESHOLD_S = 20;
-const LIMIT_SLACK_MS = 10_000;
+const TIMEOUT_MARGIN_MS = 10_000;
 
-export function startRecordOf(observation: ClusterObservation, diagnosis: Diagnosis): StartRecord {
+export function buildStartRecord(observation: ClusterObservation, diagnosis: Diagnosis): StartRecord {
   return {
-    heartbeats: heartbeatsOf(diagnosis),
+    heartbeats: getHeartbeats(diagnosis),
     pids: perMember(observation.members, ({ facts }) => facts?.process?.pid ?? null),
   };
 }
 
-export function beginHistory(start: StartRecord): VerifyHistory {
+export function createVerifyHistory(start: StartRecord): VerifyHistory {
   const heartbeats: Record<string, readonly number[]> = {};
   for (const [name, value] of Object.entries(start.heartbeats)) heartbeats[name] = value === null ? [] : [value];
   return { start, allReadyAt: null, heartbeats, heartbeatsAtReady: {}, restarts: {} };
 }
 
-export function foldHistory(
+export function updateVerifyHistory(
   history: VerifyHistory,
   observation: ClusterObservation,
   diagnosis: Diagnosis,
   targets: readonly MemberTarget[],
 ): VerifyHistory {
-  const seen = diagnosis.rows?.source === 'live' ? heartbeatsOf(diagnosis) : {};
+  const observed = diagnosis.rows?.source === 'live' ? getHeartbeats(diagnosis) : {};
   const heartbeats = { ...history.heartbeats };
-  for (const [name, value] of Object.entries(seen)) {
+  for (const [name, value] of Object.entries(observed)) {
     const before = heartbeats[name] ?? [];
     if (value !== null && value > (before.at(-1) ?? 0)) heartbeats[name] = [...before, value];
   }
-  const concerned =
+  const affected =
     targets.length === 0 ? diagnosis.members.map(({ member }) => member) : targets.map(({ member }) => member);
-  const allReady = concerned.every((name) => phaseOf(diagnosis, name) === 'serving');
+  const allReady = affected.every((name) => getPhase(diagnosis, name) === 'serving');
   if (!allReady || history.allReadyAt !== null) return { ...history, heartbeats };
   return {
     ...history,
     heartbeats,
     allReadyAt: observation.startedAt,
-    heartbeatsAtReady: seen,
+    heartbeatsAtReady: observed,
     restarts: perMember(
       observation.members,
       ({ facts }) => facts?.unit?.restartsLater ?? facts?.unit?.restarts ?? null,
@@ -59,30 +61,33 @@ export function foldHistory(
   };
 }
 
-/** How long the end may take to show itself once all are ready, in ms: three heartbeat intervals and some. */
-export function verifyLimitMs(observation: ClusterObservation): number {
-  const set = observation.members.map(({ facts }) => facts?.settings?.offlineThresholdS ?? null).find(isNumber);
-  return ((set ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000 * 3) / 2 + LIMIT_SLACK_MS;
+/** Returns the verification timeout once all members are ready, in ms: three heartbeat intervals plus a margin. */
+export function computeVerifyTimeoutMs(observation: ClusterObservation): number {
+  const configured = observation.members.map(({ facts }) => facts?.settings?.offlineThresholdS ?? null).find(isNumber);
+  return ((configured ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000 * 3) / 2 + TIMEOUT_MARGIN_MS;
 }
 
-export function judgeEnd(question: EndQuestion): { readonly met: boolean; readonly unmet: readonly Unmet[] } {
-  const perMemberUnmet = question.plan.baseline.targets.flatMap((target) => [
-    ...checkMember(question, target),
-    ...checkHost(question, target.member),
+export function verifyFinalState(input: VerificationInput): {
+  readonly met: boolean;
+  readonly unmet: readonly UnmetCondition[];
+} {
+  const perMemberUnmet = input.plan.baseline.targets.flatMap((target) => [
+    ...checkMember(input, target),
+    ...checkHost(input, target.member),
   ]);
-  // A plan without targets changes nothing but files: the members are as they were.
+  // A plan without targets changes only files, so only the host checks apply.
   const unmet =
-    question.plan.baseline.targets.length === 0
-      ? question.observation.members.flatMap(({ member }) => checkHost(question, member))
-      : [...perMemberUnmet, ...checkCluster(question)];
+    input.plan.baseline.targets.length === 0
+      ? input.observation.members.flatMap(({ member }) => checkHost(input, member))
+      : [...perMemberUnmet, ...checkCluster(input)];
   return { met: unmet.length === 0, unmet };
 }
 
-function phaseOf({ members }: Diagnosis, name: MemberName): DaemonPhase {
+function getPhase({ members }: Diagnosis, name: MemberName): DaemonPhase {
   return members.find(({ member }) => member === name)?.phase ?? 'unknown';
 }
 
-function heartbeatsOf({ rows }: Diagnosis): Readonly<Record<string, number | null>> {
+function getHeartbeats({ rows }: Diagnosis): Readonly<Record<string, number | null>> {
   return Object.fromEntries((rows?.rows ?? []).map(({ name, heartbeatMs }) => [name, heartbeatMs]));
 }
 

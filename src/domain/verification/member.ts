@@ -1,49 +1,49 @@
 /**
- * The end as one member's daemon shows it: ready, on a process from after the steps, reading the database, with its row, its
- * running daemon and its installed binary on one count, and not restarting.
+ * Daemon-level verification of one member: LXD is ready, runs as a new process if the plan restarted it, can read the
+ * database, and is not restarting. Its row, running daemon and installed binary must have the same API extension count.
  */
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { MemberFacts } from '../observation/observation.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
-import { verbOf } from '../plan/step-type.ts';
-import type { EndQuestion, Unmet } from './types.ts';
+import { findStepType } from '../plan/step-type.ts';
+import type { VerificationInput, UnmetCondition } from './types.ts';
 
-interface Subject {
-  readonly question: EndQuestion;
+interface MemberCheckInput {
+  readonly input: VerificationInput;
   readonly target: MemberTarget;
   readonly assessment: MemberAssessment;
   readonly facts: MemberFacts;
 }
 
-export function checkMember(question: EndQuestion, target: MemberTarget): readonly Unmet[] {
+export function checkMember(input: VerificationInput, target: MemberTarget): readonly UnmetCondition[] {
   const { member } = target;
-  const facts = question.observation.members.find((one) => one.member === member)?.facts ?? null;
-  const assessment = question.diagnosis.members.find((one) => one.member === member);
+  const facts = input.observation.members.find((one) => one.member === member)?.facts ?? null;
+  const assessment = input.diagnosis.members.find((one) => one.member === member);
   if (facts === null || assessment === undefined) {
     return [{ code: 'unreachable', member, lasting: false }];
   }
   if (assessment.phase !== 'serving') {
     return [{ code: 'not-ready', member, phase: assessment.phase, lasting: false }];
   }
-  const subject = { question, target, assessment, facts };
+  const subject = { input, target, assessment, facts };
   return [...checkProcess(subject), ...checkRow(subject), ...checkCounts(subject), ...checkRestarts(subject)];
 }
 
-/** Where the plan starts daemons, the one from before must not be the one that answers. */
-function checkProcess({ question, target, facts }: Subject): readonly Unmet[] {
+/** If the plan starts the daemon, the process that responds must not be the one from before the run. */
+function checkProcess({ input, target, facts }: MemberCheckInput): readonly UnmetCondition[] {
   const { member } = target;
-  const starts = question.plan.stages.some(({ steps }) =>
-    steps.some((step) => step.member === member && verbOf(question.verbs, step)?.startsDaemon === true),
+  const starts = input.plan.stages.some(({ steps }) =>
+    steps.some((step) => step.member === member && findStepType(input.stepTypes, step)?.startsDaemon === true),
   );
-  const before = question.history.start.pids[member] ?? null;
+  const before = input.history.start.pids[member] ?? null;
   const now = facts.process?.pid ?? null;
   if (!starts || before === null) return [];
   if (now === null) return [{ code: 'process-unknown', member, lasting: false }];
   return now === before ? [{ code: 'old-process', member, lasting: true }] : [];
 }
 
-/** Its own read through the database, not somebody else's. */
-function checkRow({ target, facts }: Subject): readonly Unmet[] {
+/** Checks the row as this member itself reads it from the live database, not as another member reports it. */
+function checkRow({ target, facts }: MemberCheckInput): readonly UnmetCondition[] {
   const { member, extensions, schema } = target;
   const table = facts.nodes;
   const row = table?.rows.find((one) => one.id === target.rowId) ?? null;
@@ -55,7 +55,7 @@ function checkRow({ target, facts }: Subject): readonly Unmet[] {
   return [{ code: 'row-differs', member, recorded, planned: { extensions, schema }, lasting: false }];
 }
 
-function checkCounts({ target, assessment }: Subject): readonly Unmet[] {
+function checkCounts({ target, assessment }: MemberCheckInput): readonly UnmetCondition[] {
   const { member, extensions } = target;
   const running = assessment.running?.extensions ?? null;
   const installed = assessment.installed?.extensions ?? null;
@@ -63,10 +63,10 @@ function checkCounts({ target, assessment }: Subject): readonly Unmet[] {
   return [{ code: 'count-differs', member, running, installed, planned: extensions, lasting: false }];
 }
 
-function checkRestarts({ question, target, facts }: Subject): readonly Unmet[] {
+function checkRestarts({ input, target, facts }: MemberCheckInput): readonly UnmetCondition[] {
   const { member } = target;
   const now = facts.unit?.restartsLater ?? facts.unit?.restarts ?? null;
-  const atReady = question.history.restarts[member] ?? null;
+  const atReady = input.history.restarts[member] ?? null;
   if (now === null) {
     return [{ code: 'restarts-unknown', member, lasting: false }];
   }

@@ -1,20 +1,23 @@
 /**
- * Instances that run at the end and did not before: LXD starts them by itself when it becomes ready. Information, never a failure
- * (recovery rules, "After").
+ * Lists instances that are running after a run but were not before it, because LXD autostarts them when it becomes
+ * ready. This is informational and never fails verification.
  */
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Baseline } from '../plan/baseline.ts';
-import type { StartedOn } from '../message-params/end.ts';
+import type { StartedInstances } from '../message-params/end.ts';
 
-const MOST_NAMES = 10;
-/** LXD's own limit. Names come from a process table. */
-const LONGEST_NAME = 63;
+const MAX_NAMES = 10;
+/** LXD's limit on instance names. It is enforced here because the names come from the process table. */
+const MAX_NAME_LENGTH = 63;
 
-export function startedSince({ instances }: Baseline, observation: ClusterObservation): readonly StartedOn[] {
+export function listStartedInstances(
+  { instances }: Baseline,
+  observation: ClusterObservation,
+): readonly StartedInstances[] {
   return observation.members.flatMap(({ member, facts }) => {
     const before = instances.find((one) => one.member === member)?.pids ?? [];
     const names = (facts?.instances?.running ?? []).filter(({ pid }) => !before.includes(pid)).map(({ name }) => name);
-    const shown = names.slice(0, MOST_NAMES).map((name) => name.slice(0, LONGEST_NAME));
+    const shown = names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH));
     return names.length === 0 ? [] : [{ member, names: shown, all: names.length }];
   });
 }

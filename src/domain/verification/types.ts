@@ -1,41 +1,44 @@
-/** What the judgement of a run's end is about: the question, what was seen on the way, and what is missing. Types alone. */
+/** Types for verifying the final state of a run: the input, the observation history and the unmet conditions. */
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { EndSays } from '../message-params/end.ts';
-import type { Verbs } from '../plan/step-type.ts';
+import type { UnmetCheckParams } from '../message-params/end.ts';
+import type { StepTraitsByKind } from '../plan/step-type.ts';
 
-/** What was true when the run started and can't be read later; kept with the run. */
+/** Values captured when the run starts, because they cannot be read later. They are stored with the run. */
 export interface StartRecord {
-  /** Last heartbeat per member, ms on the cluster's clock. */
+  /** The last heartbeat of each member, in ms on the cluster's clock. */
   readonly heartbeats: Readonly<Record<string, number | null>>;
-  /** Process id of a daemon that was up. */
+  /** The PID of each member's daemon, or null if it was not running. */
   readonly pids: Readonly<Record<string, number | null>>;
 }
 
-/** What the observations since the last step have shown together. */
+/** Data accumulated from all probes since the last step. */
 export interface VerifyHistory {
   readonly start: StartRecord;
-  /** When a probe that found every member ready had begun; null before that. */
+  /** Start time of the first probe that found every member ready, or null until then. */
   readonly allReadyAt: number | null;
-  /** Distinct heartbeats per member, ascending, the one of the start first. */
+  /** Distinct heartbeats per member in ascending order, beginning with the one from the start of the run. */
   readonly heartbeats: Readonly<Record<string, readonly number[]>>;
-  /** Heartbeats of the first observation in which all were ready: later ones count as "after all ready". */
+  /**
+   * Heartbeats from the first probe that found every member ready. Any later heartbeat proves activity after that
+   * point.
+   */
   readonly heartbeatsAtReady: Readonly<Record<string, number | null>>;
-  /** `NRestarts` per member when all were ready. */
+  /** systemd's `NRestarts` for each member at the time all members were ready. */
   readonly restarts: Readonly<Record<string, number | null>>;
 }
 
-/** `lasting`: waiting can't mend it. */
-export type Unmet = EndSays & { readonly lasting: boolean };
+/** An unmet condition. `lasting` means that waiting cannot fix it. */
+export type UnmetCondition = UnmetCheckParams & { readonly lasting: boolean };
 
-export interface EndQuestion {
-  readonly verbs: Verbs;
+export interface VerificationInput {
+  readonly stepTypes: StepTraitsByKind;
   readonly plan: Plan;
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
-  /** This observation folded in already. */
+  /** The history, already updated with `observation`. */
   readonly history: VerifyHistory;
-  /** The settings that the run changed for its time were put back, so they are asked for too. */
+  /** The settings that the run changed temporarily have been restored, so they are verified too. */
   readonly settingsAreBack?: boolean;
 }

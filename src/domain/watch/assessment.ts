@@ -1,14 +1,17 @@
 /**
- * What one look means for the watch: which findings are worth an incident, which are worth a word before there is trouble, and
- * whether what is seen is a refresh on its way through the members. Reads the diagnosis alone; remembers nothing.
+ * Assesses one probe for monitoring: which findings warrant an incident, which warrant only a warning, and whether a
+ * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
-import { traitsOf, type FindingKind } from '../finding/finding-kinds.ts';
+import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
 
-export interface Trouble {
-  /** Kind and members: the same at every look that sees the same, whatever the numbers in its title. */
+export interface Alert {
+  /**
+   * A deduplication key made of the kind and the members. It stays the same across probes even if the finding's numbers
+   * change.
+   */
   readonly key: string;
   readonly kind: FindingKind;
   readonly severity: Severity;
@@ -16,50 +19,60 @@ export interface Trouble {
   readonly finding: Finding;
 }
 
-/** Members that have the new LXD wait for those that don't have it yet. Either may be empty while snapd is still at it. */
-interface Rolling {
+/**
+ * A rolling refresh: members with the new LXD wait for those without it. Either list may be empty while snapd is still
+ * working.
+ */
+interface RollingRefresh {
   readonly waiting: readonly MemberName[];
   readonly waitingFor: readonly MemberName[];
 }
 
-export interface Sight {
-  /** When the look ended, ms UTC. */
+export interface Assessment {
+  /** When the probe finished (epoch ms). */
   readonly at: number;
-  /** Worth an incident: critical, or it keeps a member from serving. Worst first. */
-  readonly out: readonly Trouble[];
-  /** Worth a word, since it is how trouble begins. */
-  readonly warnings: readonly Trouble[];
-  readonly rolling: Rolling | null;
-  /** Every member answered: only then does a finding's absence mean anything. */
+  /** Findings that warrant an incident, because they are critical or keep a member offline. Most severe first. */
+  readonly out: readonly Alert[];
+  /** Findings that warrant a warning, because they can lead to an outage. */
+  readonly warnings: readonly Alert[];
+  readonly rolling: RollingRefresh | null;
+  /** Whether every member responded. Only then does the absence of a finding prove anything. */
   readonly complete: boolean;
   readonly anyServes: boolean;
 }
 
-/** Alone it keeps no member from serving. */
-export function isSideRemark(kind: FindingKind): boolean {
-  return traitsOf(kind).role === 'remark';
+/** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
+export function isAdvisory(kind: FindingKind): boolean {
+  return getFindingTraits(kind).role === 'remark';
 }
 
-export function sightOf({ findings, members }: Diagnosis, at: number): Sight {
+export function assessDiagnosis({ findings, members }: Diagnosis, at: number): Assessment {
   const down = new Set(members.filter(isDown).map(({ member }) => member));
-  const serious = findings.filter(({ kind, severity }) => severity !== 'info' && traitsOf(kind).watch !== 'never');
-  const isOut = (finding: Finding): boolean =>
+  const serious = findings.filter(
+    ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).watch !== 'never',
+  );
+  const warrantsIncident = (finding: Finding): boolean =>
     finding.severity === 'critical' ||
-    (!isSideRemark(finding.kind) && finding.members.some((member) => down.has(member)));
-  const told = findings.filter(({ kind, severity }) => severity === 'info' && traitsOf(kind).watch === 'always');
-  const out = serious.filter(isOut);
+    (!isAdvisory(finding.kind) && finding.members.some((member) => down.has(member)));
+  const advisories = findings.filter(
+    ({ kind, severity }) => severity === 'info' && getFindingTraits(kind).watch === 'always',
+  );
+  const alerts = serious.filter(warrantsIncident);
   return {
     at,
-    out: out.map(troubleOf),
-    warnings: [...serious.filter((finding) => !isOut(finding)), ...told].map(troubleOf),
-    rolling: rollingOf(findings, out, members),
+    out: alerts.map(toAlert),
+    warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map(toAlert),
+    rolling: detectRollingRefresh(findings, alerts, members),
     complete: members.every(({ reachable }) => reachable),
     anyServes: members.some(({ phase }) => phase === 'serving'),
   };
 }
 
-/** Without the members for what is about the cluster's set-up: said once, not again for each member that joins it. */
-function troubleOf(finding: Finding): Trouble {
+/**
+ * The key of `auto-refresh-not-held` omits the members. It concerns the cluster's setup, so it is reported once and not
+ * again for each additional member.
+ */
+function toAlert(finding: Finding): Alert {
   const { kind, severity, members } = finding;
   const key = kind === 'auto-refresh-not-held' ? kind : `${kind}@${members.join(',')}`;
   return { key, kind, severity, members, finding };
@@ -69,24 +82,29 @@ function isDown({ phase }: MemberAssessment): boolean {
   return phase === 'waiting' || phase === 'crash-looping' || phase === 'stopped';
 }
 
-/** A refresh on its way: members wait, or snapd is at work, and nobody is worse off than ahead. */
-function rollingOf(
+/**
+ * Detects a rolling refresh: members are waiting or snapd is refreshing, and no member has a worse problem than being
+ * ahead of the others.
+ */
+function detectRollingRefresh(
   findings: readonly Finding[],
-  out: readonly Finding[],
+  alerts: readonly Finding[],
   members: readonly MemberAssessment[],
-): Rolling | null {
-  const busy = new Set(
+): RollingRefresh | null {
+  const refreshing = new Set(
     findings.filter(({ kind }) => kind === 'refresh-in-progress').flatMap((finding) => finding.members),
   );
-  const ahead = findings.some(({ kind }) => kind === 'upgrade-waiting');
-  if (!ahead && busy.size === 0) return null;
-  if (!out.every(({ kind }) => traitsOf(kind).rolling === true)) return null;
-  // One that snapd is changing may be stopped for a moment.
-  const worse = members.filter(
-    (each) =>
-      each.phase === 'crash-looping' || isBelowRow(each) || (each.phase === 'stopped' && !busy.has(each.member)),
+  const isUpgradeWaiting = findings.some(({ kind }) => kind === 'upgrade-waiting');
+  if (!isUpgradeWaiting && refreshing.size === 0) return null;
+  if (!alerts.every(({ kind }) => getFindingTraits(kind).rolling === true)) return null;
+  // A member that snapd is refreshing may be stopped briefly.
+  const failing = members.filter(
+    (assessment) =>
+      assessment.phase === 'crash-looping' ||
+      isBelowRow(assessment) ||
+      (assessment.phase === 'stopped' && !refreshing.has(assessment.member)),
   );
-  if (worse.length > 0) return null;
+  if (failing.length > 0) return null;
   const waiting = members.filter(({ phase }) => phase === 'waiting');
   const highest = Math.max(0, ...waiting.map(({ installed }) => installed?.extensions ?? 0));
   const behind = members.filter(
@@ -95,7 +113,7 @@ function rollingOf(
   return { waiting: waiting.map(({ member }) => member), waitingFor: behind.map(({ member }) => member) };
 }
 
-/** It has fewer extensions than its own row says: no refresh forward leaves a member so. */
+/** Returns whether the member has fewer API extensions than its own row records, which an upgrade never causes. */
 function isBelowRow({ installed, row }: MemberAssessment): boolean {
   return installed !== null && row !== null && row.state !== 'pending' && installed.extensions < row.apiExtensions;
 }

@@ -1,134 +1,141 @@
 /**
- * What the timeline tells of a span of time: when the cluster was in step, when it was not, and when nobody can say; and which member
- * changed its revision when. Pure. What was not seen counts as neither: between two looks that differ, before the first look, after
- * the last one, and while nobody looked.
+ * Computes availability from the timeline: how long the cluster was healthy, unhealthy or in an unknown state during a
+ * period, and when members changed revision. Unobserved time counts as unknown: between two probes with different
+ * results, before the first probe, after the last probe, and during gaps in monitoring.
  */
-import { traitsOf } from '../finding/finding-kinds.ts';
-import { toldState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
+import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
 
-interface Span {
-  /** ms UTC. */
+interface Period {
+  /** Epoch ms. */
   readonly from: number;
   readonly to: number;
 }
 
-export interface History {
+export interface AvailabilityHistory {
   readonly inStepMs: number;
   readonly outMs: number;
   readonly unknownMs: number;
   /** Oldest first. */
-  readonly outages: readonly Span[];
+  readonly outages: readonly Period[];
   /** Entries of kind `revision-changed`, oldest first. */
   readonly revisions: readonly TimelineEntry[];
 }
 
-export interface HistoryOptions extends Span {
-  /** Last look, ms UTC; null when there was none. */
+export interface HistoryOptions extends Period {
+  /** The time of the last probe (epoch ms), or null if there was none. */
   readonly seenUntil: number | null;
   readonly members: readonly string[];
 }
 
-const DOWN: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched']);
+const DOWN_STATES: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched']);
 
-export function historyOf(entries: readonly TimelineEntry[], options: HistoryOptions): History {
+export function computeHistory(entries: readonly TimelineEntry[], options: HistoryOptions): AvailabilityHistory {
   const { from, to } = options;
-  const spans: Record<Verdict, Span[]> = { 'in-step': [], out: [], unknown: [] };
-  const known: Known = { states: new Map(), findings: new Set(), blind: 0 };
+  const periods: Record<Health, Period[]> = { 'in-step': [], out: [], unknown: [] };
+  const replay: ReplayState = { states: new Map(), findings: new Set(), openGaps: 0 };
   let at = from;
-  for (const change of changesOf(entries, options)) {
+  for (const change of listChanges(entries, options)) {
     const until = Math.min(to, change.at);
     if (until > at) {
-      add(spans[verdictOf(known, options.members)], { from: at, to: until });
+      appendPeriod(periods[getHealth(replay, options.members)], { from: at, to: until });
       at = until;
     }
-    change.apply(known);
+    change.apply(replay);
   }
-  if (to > at) add(spans[verdictOf(known, options.members)], { from: at, to });
+  if (to > at) appendPeriod(periods[getHealth(replay, options.members)], { from: at, to });
   return {
-    inStepMs: lengthOf(spans['in-step']),
-    outMs: lengthOf(spans.out),
-    unknownMs: lengthOf(spans.unknown),
-    outages: spans.out,
+    inStepMs: sumDurations(periods['in-step']),
+    outMs: sumDurations(periods.out),
+    unknownMs: sumDurations(periods.unknown),
+    outages: periods.out,
     revisions: entries.filter(
       ({ kind, happenedAt }) => kind === 'revision-changed' && happenedAt >= from && happenedAt <= to,
     ),
   };
 }
 
-/** Share of the seen time in which the cluster was in step, 0 to 1; null when nothing was seen. */
-export function availabilityOf({ inStepMs, outMs }: History): number | null {
+/**
+ * Returns the fraction of the observed time during which the cluster was healthy, from 0 to 1. Null if nothing was
+ * observed.
+ */
+export function computeAvailability({ inStepMs, outMs }: AvailabilityHistory): number | null {
   return inStepMs + outMs === 0 ? null : inStepMs / (inStepMs + outMs);
 }
 
-type Verdict = 'in-step' | 'out' | 'unknown';
+type Health = 'in-step' | 'out' | 'unknown';
 
-interface Known {
+interface ReplayState {
   readonly states: Map<string, MemberState>;
-  /** Those that hold and put the cluster out of step. */
+  /** The keys of the active findings that make the cluster unhealthy. */
   readonly findings: Set<string>;
-  /** So many reasons why nobody can say. */
-  blind: number;
+  /** The number of overlapping observation gaps. The state is unknown while this is above 0. */
+  openGaps: number;
 }
 
 interface Change {
   readonly at: number;
-  readonly apply: (known: Known) => void;
+  readonly apply: (replay: ReplayState) => void;
 }
 
-function verdictOf({ states, findings, blind }: Known, members: readonly string[]): Verdict {
-  const seen = members.map((member) => states.get(member) ?? 'unknown');
-  if (blind > 0) return 'unknown';
-  if (findings.size > 0 || seen.some((state) => DOWN.has(state))) return 'out';
-  return seen.every((state) => state === 'serving') ? 'in-step' : 'unknown';
+function getHealth({ states, findings, openGaps }: ReplayState, members: readonly string[]): Health {
+  const memberStates = members.map((member) => states.get(member) ?? 'unknown');
+  if (openGaps > 0) return 'unknown';
+  if (findings.size > 0 || memberStates.some((state) => DOWN_STATES.has(state))) return 'out';
+  return memberStates.every((state) => state === 'serving') ? 'in-step' : 'unknown';
 }
 
-/** In the order of their times; of one time, in the order in which they were recorded. */
-function changesOf(entries: readonly TimelineEntry[], { seenUntil }: HistoryOptions): readonly Change[] {
-  const lastOf = new Map<string, number>();
+/** Returns the state changes in chronological order. Changes with the same time stay in recording order. */
+function listChanges(entries: readonly TimelineEntry[], { seenUntil }: HistoryOptions): readonly Change[] {
+  const lastChangeAt = new Map<string, number>();
   const changes = withoutRepeats(entries).flatMap((entry) => {
-    const own = changeOf(entry, lastOf);
-    const isOne = own.length > 0 || entry.kind === 'not-seen';
-    return isOne && entry.since !== undefined && entry.since < entry.happenedAt
-      ? [...own, ...blindBetween(entry.since, entry.happenedAt)]
-      : own;
+    const entryChanges = toChanges(entry, lastChangeAt);
+    const isRelevant = entryChanges.length > 0 || entry.kind === 'not-seen';
+    return isRelevant && entry.since !== undefined && entry.since < entry.happenedAt
+      ? [...entryChanges, ...buildObservationGap(entry.since, entry.happenedAt)]
+      : entryChanges;
   });
-  const unseen = [
-    { at: seenUntil ?? Number.NEGATIVE_INFINITY, apply: (known: Known): void => void (known.blind += 1) },
+  const finalGap = [
+    { at: seenUntil ?? Number.NEGATIVE_INFINITY, apply: (replay: ReplayState): void => void (replay.openGaps += 1) },
   ];
-  return [...changes, ...unseen].toSorted((a, b) => a.at - b.at);
+  return [...changes, ...finalGap].toSorted((a, b) => a.at - b.at);
 }
 
-/** Who did the same before and after went on doing it: nothing is open in between. */
+/**
+ * Drops entries that repeat a member's state. The member is assumed to have stayed in that state, so they add no
+ * observation gap.
+ */
 function withoutRepeats(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
-  const before = new Map<string | null, MemberState>();
+  const previous = new Map<string | null, MemberState>();
   return entries.filter((entry) => {
-    const state = toldState(entry);
+    const state = getReportedState(entry);
     if (state === null) return true;
-    const isNew = before.get(entry.member) !== state;
-    before.set(entry.member, state);
+    const isNew = previous.get(entry.member) !== state;
+    previous.set(entry.member, state);
     return isNew;
   });
 }
 
-function blindBetween(from: number, to: number): readonly Change[] {
+function buildObservationGap(from: number, to: number): readonly Change[] {
   return [
-    { at: from, apply: (known) => void (known.blind += 1) },
-    { at: to, apply: (known) => void (known.blind -= 1) },
+    { at: from, apply: (replay) => void (replay.openGaps += 1) },
+    { at: to, apply: (replay) => void (replay.openGaps -= 1) },
   ];
 }
 
-function changeOf(entry: TimelineEntry, lastOf: Map<string, number>): readonly Change[] {
+function toChanges(entry: TimelineEntry, lastChangeAt: Map<string, number>): readonly Change[] {
   const { kind, member, finding, members = [], happenedAt } = entry;
-  const state = toldState(entry);
+  const state = getReportedState(entry);
   if (member !== null && state !== null) {
     return [{ at: happenedAt, apply: ({ states }) => void states.set(member, state) }];
   }
-  if (finding === undefined || traitsOf(finding).outOfStep !== true) return [];
+  if (finding === undefined || getFindingTraits(finding).unhealthy !== true) return [];
   if (kind !== 'finding-appeared' && kind !== 'finding-cleared') return [];
   const key = `${finding}@${members.join(',')}`;
-  // A log line may be older than the end of the same finding that was seen before it.
-  const at = Math.max(happenedAt, lastOf.get(key) ?? happenedAt);
-  lastOf.set(key, at);
+  // A finding can be dated by a log line that is older than the previous clearing of the same finding. Keep the changes
+  // in order.
+  const at = Math.max(happenedAt, lastChangeAt.get(key) ?? happenedAt);
+  lastChangeAt.set(key, at);
   return [
     {
       at,
@@ -137,12 +144,12 @@ function changeOf(entry: TimelineEntry, lastOf: Map<string, number>): readonly C
   ];
 }
 
-function add(spans: Span[], span: Span): void {
-  const last = spans.at(-1);
-  if (last?.to === span.from) spans[spans.length - 1] = { from: last.from, to: span.to };
-  else spans.push(span);
+function appendPeriod(periods: Period[], period: Period): void {
+  const last = periods.at(-1);
+  if (last?.to === period.from) periods[periods.length - 1] = { from: last.from, to: period.to };
+  else periods.push(period);
 }
 
-function lengthOf(spans: readonly Span[]): number {
-  return spans.reduce((sum, { from, to }) => sum + to - from, 0);
+function sumDurations(periods: readonly Period[]): number {
+  return periods.reduce((sum, { from, to }) => sum + to - from, 0);
 }

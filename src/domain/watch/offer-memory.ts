@@ -1,40 +1,43 @@
 /**
- * What the watch remembers of what the store offers the members, and whom it asks next. Pure. Members that follow one channel on one
- * architecture are asked in turn, one at a time: the answer is normally the same for all of them, and a member that can't reach the
- * store, or that a staged release leaves out, does not make the watch blind. Owns the record.
+ * The persisted results of update checks, and the choice of which member to query next. Members with the same channel
+ * and architecture are queried in turn, one at a time. They normally get the same answer, and rotating ensures that an
+ * update is still noticed if one member cannot reach the snap store or is left out of a progressive release.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, SnapFacts } from '../observation/observation.ts';
-import type { Offer, OfferAnswer } from '../observation/offer.ts';
+import type { AvailableUpdate, UpdateCheckResult } from '../observation/offer.ts';
 
-/** Between two questions about one channel, in ms: snapd itself asks the store as often. */
-const ASK_AGAIN_MS = 6 * 3_600_000;
-/** After a question that had no answer, in ms. */
-const TRY_AGAIN_MS = 3_600_000;
+/** The interval between update checks for one channel. snapd queries the snap store equally often. */
+const CHECK_INTERVAL_MS = 6 * 3_600_000;
+/** The retry interval after a failed update check. */
+const RETRY_INTERVAL_MS = 3_600_000;
 
-export interface Asked {
-  /** What the member had when it was asked: for anything else the answer does not hold. */
+export interface UpdateCheckRecord {
+  /** The member's channel and revision at the time of the check. The result is valid only while both are unchanged. */
   readonly tracking: string;
   readonly revision: string;
-  /** Last question, whatever came of it, ms UTC. */
+  /** The time of the last attempt, successful or not (epoch ms). */
   readonly triedAt: number;
-  /** Last answer and when it came, ms UTC; null without one. A question without an answer does not undo the one before. */
-  readonly answer: { readonly offer: Offer; readonly at: number } | null;
+  /**
+   * The last successful result and its time (epoch ms), or null if there is none. A failed check keeps the previous
+   * result.
+   */
+  readonly answer: { readonly offer: AvailableUpdate; readonly at: number } | null;
 }
 
-/** By member. */
-export type OfferMemory = Readonly<Record<string, Asked>>;
+/** The last update check of each member, keyed by member name. */
+export type UpdateCheckState = Readonly<Record<string, UpdateCheckRecord>>;
 
-/** A member that snapd can be asked about: it answered, and its snap follows a channel. */
-export interface Follower {
+/** A member that can be checked for updates: it is reachable, and its snap tracks a channel. */
+export interface TrackingMember {
   readonly member: MemberName;
   readonly architecture: string | null;
   readonly snap: SnapFacts & { readonly tracking: string };
 }
 
-/** In configuration order, those of one channel and one architecture together. */
-export function followersOf({ members }: ClusterObservation): readonly (readonly Follower[])[] {
-  const groups = new Map<string, Follower[]>();
+/** Groups the members that can be checked for updates by channel and architecture, in configuration order. */
+export function groupByChannel({ members }: ClusterObservation): readonly (readonly TrackingMember[])[] {
+  const groups = new Map<string, TrackingMember[]>();
   for (const { member, reach, facts } of members) {
     const snap = facts?.snap ?? null;
     if (reach.kind !== 'answered' || facts === null || snap === null || snap.disabled || snap.broken) continue;
@@ -47,38 +50,49 @@ export function followersOf({ members }: ClusterObservation): readonly (readonly
   return [...groups.values()];
 }
 
-/** What is known of a member as it is now. */
-export function findAsked(memory: OfferMemory, { member, snap }: Follower): Asked | null {
-  const asked = memory[member];
-  return asked !== undefined && asked.tracking === snap.tracking && asked.revision === snap.revision ? asked : null;
+/** Returns the member's last update check, or null if there is none or its channel or revision has changed since. */
+export function findUpdateCheck(state: UpdateCheckState, { member, snap }: TrackingMember): UpdateCheckRecord | null {
+  const record = state[member];
+  return record !== undefined && record.tracking === snap.tracking && record.revision === snap.revision ? record : null;
 }
 
-/** Who is asked now: at most one member of each channel. */
-export function dueFollowers(memory: OfferMemory, observation: ClusterObservation, now: number): readonly Follower[] {
-  return followersOf(observation).flatMap((group) => dueOf(memory, group, now) ?? []);
+/** Returns the members that are due for an update check, at most one per channel and architecture. */
+export function listDueForUpdateCheck(
+  state: UpdateCheckState,
+  observation: ClusterObservation,
+  now: number,
+): readonly TrackingMember[] {
+  return groupByChannel(observation).flatMap((group) => findDueMember(state, group, now) ?? []);
 }
 
-function dueOf(memory: OfferMemory, group: readonly Follower[], now: number): Follower | null {
-  const changed = group.find((one) => memory[one.member] !== undefined && findAsked(memory, one) === null);
+function findDueMember(state: UpdateCheckState, group: readonly TrackingMember[], now: number): TrackingMember | null {
+  const changed = group.find(
+    (candidate) => state[candidate.member] !== undefined && findUpdateCheck(state, candidate) === null,
+  );
   if (changed !== undefined) return changed;
-  const triedAt = (one: Follower): number => findAsked(memory, one)?.triedAt ?? 0;
+  const triedAt = (candidate: TrackingMember): number => findUpdateCheck(state, candidate)?.triedAt ?? 0;
   const order = group.toSorted((a, b) => triedAt(a) - triedAt(b));
   const [next = null] = order;
   const newest = order.at(-1);
-  const asked = newest === undefined ? null : findAsked(memory, newest);
-  if (asked === null) return next;
-  const wait = asked.answer?.at === asked.triedAt ? ASK_AGAIN_MS : TRY_AGAIN_MS;
-  return now - asked.triedAt >= wait ? next : null;
+  const record = newest === undefined ? null : findUpdateCheck(state, newest);
+  if (record === null) return next;
+  const intervalMs = record.answer?.at === record.triedAt ? CHECK_INTERVAL_MS : RETRY_INTERVAL_MS;
+  return now - record.triedAt >= intervalMs ? next : null;
 }
 
-export function remember(memory: OfferMemory, follower: Follower, answer: OfferAnswer, at: number): OfferMemory {
-  const { tracking, revision } = follower.snap;
-  const before = findAsked(memory, follower)?.answer ?? null;
-  const asked: Asked = {
+export function withUpdateCheck(
+  state: UpdateCheckState,
+  trackingMember: TrackingMember,
+  answer: UpdateCheckResult,
+  at: number,
+): UpdateCheckState {
+  const { tracking, revision } = trackingMember.snap;
+  const previous = findUpdateCheck(state, trackingMember)?.answer ?? null;
+  const record: UpdateCheckRecord = {
     tracking,
     revision,
     triedAt: at,
-    answer: answer.kind === 'unknown' ? before : { offer: answer, at },
+    answer: answer.kind === 'unknown' ? previous : { offer: answer, at },
   };
-  return { ...memory, [follower.member]: asked };
+  return { ...state, [trackingMember.member]: record };
 }

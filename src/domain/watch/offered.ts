@@ -1,166 +1,201 @@
 /**
- * The channel holds another LXD than the members have: an upgrade to plan and, where it comes by itself, trouble ahead. One that comes by
- * itself and counts the same is neither.
- * Pure: from a look and from what snapd said at another time. Not part of the diagnosis: only the watch asks the store, and a look
- * that did not ask must not seem to have seen the warning go.
+ * Builds the `newer-in-channel` finding: the channel has a different LXD build than the members. That is an upgrade to
+ * plan or, if snapd will install it automatically, a risk. An automatic update with the same API extension count and
+ * schema version is not reported.
+ *
+ * This finding combines a probe with an earlier update check, and is not part of the diagnosis. Only monitoring queries
+ * the snap store, and other probes must not appear to clear the finding.
  */
-import { buildOf } from '../diagnosis/text.ts';
+import { getInstalledBuild } from '../diagnosis/text.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
-import { type Evidence, type Finding, findingOf } from '../finding/finding.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
-import { findRelease, trackOf, releaseOf, type ReleaseTable } from '../observation/release.ts';
-import type { Direction } from '../message-params/offer.ts';
-import { commandTo } from '../finding/remediation.ts';
-import { type Asked, findAsked, type Follower, followersOf, type OfferMemory } from './offer-memory.ts';
+import { findRelease, findTrack, parseReleaseVersion, type ReleaseTable } from '../observation/release.ts';
+import type { UpdateDirection } from '../message-params/offer.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import {
+  type UpdateCheckRecord,
+  findUpdateCheck,
+  type TrackingMember,
+  groupByChannel,
+  type UpdateCheckState,
+} from './offer-memory.ts';
 
-/** A member that does not have it yet. */
-type Behind = Follower & MemberAssessment;
+/** A member that does not have the update yet. */
+type OutdatedMember = TrackingMember & MemberAssessment;
 
-interface Head {
+interface ReportedUpdate {
   readonly version: string;
   readonly revision: string;
-  readonly from: Follower;
+  readonly from: TrackingMember;
   readonly at: number;
 }
 
-interface Counted {
+interface UpdateCounts {
   readonly extensions: number;
   readonly schema: number | null;
   readonly hasFix: boolean | null;
-  /** The release that has these numbers and that name; null when the build is of none. */
+  /** The release that matches both the build's version and its API extension count. Null if none does. */
   readonly release: string | null;
-  /** Read out of the build on a member; else they are the release's. */
+  /** Whether the values were measured in the binary on a member, rather than taken from the release table. */
   readonly isMeasured: boolean;
 }
 
-export interface OfferedLook {
+export interface UpdateFindingInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
-  readonly memory: OfferMemory;
+  readonly memory: UpdateCheckState;
   readonly releases: ReleaseTable;
 }
 
-export interface Offered {
+export interface UpdateFinding {
   readonly finding: Finding;
-  /** The same for one revision of one channel, whoever has it already: it is said once. */
+  /**
+   * A deduplication key made of the channel and the revision, so that an update is reported once regardless of which
+   * members have it.
+   */
   readonly key: string;
 }
 
-export function offeredIn(look: OfferedLook): readonly Offered[] {
-  return followersOf(look.observation).flatMap((group) => {
-    const head = headOf(look.memory, group);
-    if (head === null) return [];
-    const behind = group.flatMap((one): readonly Behind[] => {
-      const assessed = look.diagnosis.members.find(({ member }) => member === one.member);
-      return assessed === undefined || one.snap.revision === head.revision ? [] : [{ ...assessed, ...one }];
+export function listUpdateFindings(input: UpdateFindingInput): readonly UpdateFinding[] {
+  return groupByChannel(input.observation).flatMap((group) => {
+    const update = findLatestUpdate(input.memory, group);
+    if (update === null) return [];
+    const outdated = group.flatMap((one): readonly OutdatedMember[] => {
+      const assessed = input.diagnosis.members.find(({ member }) => member === one.member);
+      return assessed === undefined || one.snap.revision === update.revision ? [] : [{ ...assessed, ...one }];
     });
-    const counted = countOf(look, head);
-    if (behind.every((one) => isSame(one, counted)) && !behind.some(({ snap }) => snap.held)) return [];
-    return [{ finding: warningOf(look, head, counted, behind), key: keyOf(head) }];
+    const updateCounts = findUpdateCounts(input, update);
+    if (outdated.every((one) => hasSameCounts(one, updateCounts)) && !outdated.some(({ snap }) => snap.held)) return [];
+    return [{ finding: buildUpdateFinding(input, update, updateCounts, outdated), key: buildUpdateKey(update) }];
   });
 }
 
-function keyOf({ from, revision }: Head): string {
+function buildUpdateKey({ from, revision }: ReportedUpdate): string {
   return `newer-in-channel@${from.snap.tracking}:${revision}`;
 }
 
-/** What the newest answer named; one that says "up to date" speaks for the member alone that was asked. */
-function headOf(memory: OfferMemory, group: readonly Follower[]): Head | null {
-  const heads = group.flatMap((from): readonly Head[] => {
-    const answer: Asked['answer'] = findAsked(memory, from)?.answer ?? null;
+/**
+ * Returns the most recently reported update in the group. An "up to date" result is ignored, because it applies only to
+ * the queried member.
+ */
+function findLatestUpdate(state: UpdateCheckState, group: readonly TrackingMember[]): ReportedUpdate | null {
+  const updates = group.flatMap((from): readonly ReportedUpdate[] => {
+    const answer: UpdateCheckRecord['answer'] = findUpdateCheck(state, from)?.answer ?? null;
     if (answer?.offer.kind !== 'offered') return [];
     const { version, revision } = answer.offer;
     return [{ version, revision, from, at: answer.at }];
   });
-  return heads.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
+  return updates.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
 }
 
-/** Read on a member that has this very build installed, else looked up by the release that its version names; null when neither tells. */
-function countOf({ observation, releases }: OfferedLook, { version, revision, from }: Head): Counted | null {
+/**
+ * Returns the update's API extension count and schema version: measured on a member that has the same build, or else
+ * from the release table. Null if neither is available.
+ */
+function findUpdateCounts(
+  { observation, releases }: UpdateFindingInput,
+  { version, revision, from }: ReportedUpdate,
+): UpdateCounts | null {
   const release = findRelease(releases, version);
   for (const { facts } of observation.members) {
-    const same = facts?.architecture === from.architecture && facts.architecture !== null;
-    const binary = same ? facts.binaries.find((one) => one.revision === revision) : undefined;
+    const isSameArchitecture = facts?.architecture === from.architecture && facts.architecture !== null;
+    const binary = isSameArchitecture ? facts.binaries.find((one) => one.revision === revision) : undefined;
     if (binary === undefined || binary.extensions === null) continue;
     const { extensions, schema } = binary;
-    const named = release?.extensions === extensions ? release : null;
-    const hasFix = (release === null ? trackOf(releases, version) : named)?.hasFix ?? null;
-    return { extensions, schema, hasFix, release: named?.version ?? null, isMeasured: true };
+    const matchingRelease = release?.extensions === extensions ? release : null;
+    const hasFix = (release === null ? findTrack(releases, version) : matchingRelease)?.hasFix ?? null;
+    return { extensions, schema, hasFix, release: matchingRelease?.version ?? null, isMeasured: true };
   }
   return release === null ? null : { ...release, release: release.version, isMeasured: false };
 }
 
-function isSame({ installed }: Behind, counted: Counted | null): boolean {
-  if (installed === null || counted === null || installed.extensions !== counted.extensions) return false;
-  return installed.schema === null || counted.schema === null || installed.schema === counted.schema;
+function hasSameCounts({ installed }: OutdatedMember, updateCounts: UpdateCounts | null): boolean {
+  if (installed === null || updateCounts === null || installed.extensions !== updateCounts.extensions) return false;
+  return installed.schema === null || updateCounts.schema === null || installed.schema === updateCounts.schema;
 }
 
-function warningOf(look: OfferedLook, head: Head, counted: Counted | null, behind: readonly Behind[]): Finding {
-  const { cluster } = look.observation;
-  const direction = directionOf(counted, behind);
-  return findingOf(
+function buildUpdateFinding(
+  input: UpdateFindingInput,
+  update: ReportedUpdate,
+  updateCounts: UpdateCounts | null,
+  outdated: readonly OutdatedMember[],
+): Finding {
+  const { cluster } = input.observation;
+  const direction = getUpdateDirection(updateCounts, outdated);
+  return createFinding(
     {
       kind: 'newer-in-channel',
-      members: behind.map(({ member }) => member),
+      members: outdated.map(({ member }) => member),
       says: {
-        channel: channelOf(head),
-        release: releaseOf(head.version),
-        revision: head.revision,
+        channel: getValidChannel(update),
+        release: parseReleaseVersion(update.version),
+        revision: update.revision,
         counted:
-          counted === null
+          updateCounts === null
             ? null
             : {
-                extensions: counted.extensions,
-                hasFix: counted.hasFix,
-                assumedOf: counted.isMeasured ? null : counted.release,
+                extensions: updateCounts.extensions,
+                hasFix: updateCounts.hasFix,
+                assumedOf: updateCounts.isMeasured ? null : updateCounts.release,
               },
         direction,
-        raisesSchema: raisesSchema(counted, behind),
-        behind: behind.map((one) => ({ member: one.member, has: buildOf(one), isHeld: one.snap.held })),
+        raisesSchema: raisesSchema(updateCounts, outdated),
+        behind: outdated.map((one) => ({ member: one.member, has: getInstalledBuild(one), isHeld: one.snap.held })),
       },
     },
     {
-      severity: behind.every(({ snap }) => snap.held) ? 'info' : 'warning',
-      evidence: evidenceOf(head, behind),
-      command: FORWARD.has(direction)
-        ? commandTo('upgrade', cluster)
-        : commandTo('check', cluster, { to: counted?.release ?? head.revision }),
+      severity: outdated.every(({ snap }) => snap.held) ? 'info' : 'warning',
+      evidence: collectEvidence(update, outdated),
+      command: UPGRADE_DIRECTIONS.has(direction)
+        ? buildNextCommand('upgrade', cluster)
+        : buildNextCommand('check', cluster, { to: updateCounts?.release ?? update.revision }),
     },
   );
 }
 
-/** What nothing is known of is read by the upgrade itself, before anybody approves it. */
-const FORWARD: ReadonlySet<Direction> = new Set(['same', 'more', 'newer-schema', 'unknown']);
+/**
+ * Update directions for which `upgrade` is suggested. This includes `unknown`, because an upgrade measures the new
+ * binary before approval.
+ */
+const UPGRADE_DIRECTIONS: ReadonlySet<UpdateDirection> = new Set(['same', 'more', 'newer-schema', 'unknown']);
 
-function raisesSchema(counted: Counted | null, behind: readonly Behind[]): boolean | null {
-  const own = counted?.schema ?? null;
-  const schemas = behind.map(({ installed }) => installed?.schema ?? null);
-  if (own === null || schemas.includes(null)) return null;
-  return schemas.some((schema) => schema !== null && schema < own);
+function raisesSchema(updateCounts: UpdateCounts | null, outdated: readonly OutdatedMember[]): boolean | null {
+  const updateSchema = updateCounts?.schema ?? null;
+  const schemas = outdated.map(({ installed }) => installed?.schema ?? null);
+  if (updateSchema === null || schemas.includes(null)) return null;
+  return schemas.some((schema) => schema !== null && schema < updateSchema);
 }
 
-function directionOf(counted: Counted | null, behind: readonly Behind[]): Direction {
-  if (counted === null) return 'unknown';
-  const counts = behind.flatMap(({ installed }) => (installed === null ? [] : [installed]));
-  if (counts.length < behind.length) return 'unread';
-  const own = counted.schema;
-  if (counts.some(({ schema }) => schema !== null && own !== null && own < schema)) return 'older-schema';
-  if (counts.some(({ extensions }) => extensions > counted.extensions)) return 'fewer';
-  if (counts.some(({ extensions }) => extensions < counted.extensions)) return 'more';
-  return raisesSchema(counted, behind) === true ? 'newer-schema' : 'same';
+function getUpdateDirection(updateCounts: UpdateCounts | null, outdated: readonly OutdatedMember[]): UpdateDirection {
+  if (updateCounts === null) return 'unknown';
+  const counts = outdated.flatMap(({ installed }) => (installed === null ? [] : [installed]));
+  if (counts.length < outdated.length) return 'unread';
+  const updateSchema = updateCounts.schema;
+  if (counts.some(({ schema }) => schema !== null && updateSchema !== null && updateSchema < schema))
+    return 'older-schema';
+  if (counts.some(({ extensions }) => extensions > updateCounts.extensions)) return 'fewer';
+  if (counts.some(({ extensions }) => extensions < updateCounts.extensions)) return 'more';
+  return raisesSchema(updateCounts, outdated) === true ? 'newer-schema' : 'same';
 }
 
-/** Remote text: named only when it is made of what channels are made of. snapd shortens a long one with `…`. */
-function channelOf({ from }: Head): string | null {
+/**
+ * Returns the channel name if it contains only valid characters, since it is untrusted member output. snapd shortens
+ * long names with `…`.
+ */
+function getValidChannel({ from }: ReportedUpdate): string | null {
   const { tracking } = from.snap;
   return /^[a-z0-9][a-z0-9._/-]{0,60}…?$/i.test(tracking) ? tracking : null;
 }
 
-function evidenceOf({ version, revision, from, at }: Head, behind: readonly Behind[]): readonly Evidence[] {
-  const says = { shows: 'offered', version, revision, channel: from.snap.tracking } as const;
+function collectEvidence(
+  { version, revision, from, at }: ReportedUpdate,
+  outdated: readonly OutdatedMember[],
+): readonly Evidence[] {
+  const params = { shows: 'offered', version, revision, channel: from.snap.tracking } as const;
   return [
-    { member: from.member, source: 'snap', at, says },
-    ...behind.map(
+    { member: from.member, source: 'snap', at, says: params },
+    ...outdated.map(
       ({ member, snap, installed }): Evidence => ({
         member,
         source: 'snap',

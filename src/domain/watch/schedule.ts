@@ -1,30 +1,31 @@
-/** When the watch looks next. Pure: the jitter comes in as a number. */
+/** Computes when monitoring probes next. The caller supplies the random number for the jitter. */
 
-/** A tenth of a period to either side, so that clusters don't fall into step with each other. */
+/** Vary the interval by up to 10% either way, so that the probes of different clusters do not synchronize. */
 const JITTER = 0.1;
-const LONGEST = 5;
-/** So many looks without an answer are made at full speed. */
-const PATIENCE = 3;
+const MAX_BACKOFF_FACTOR = 5;
+/** The number of consecutive incomplete probes after which the interval starts to grow. */
+const PROBES_BEFORE_BACKOFF = 3;
 
-export interface Pace {
+export interface ScheduleInput {
   readonly periodMs: number;
-  /** Something was seen for the first time. */
+  /** Whether something was observed for the first time and needs confirmation. */
   readonly again: boolean;
-  /** Looks in a row at which somebody did not answer. */
+  /** The number of consecutive probes in which a member did not respond. */
   readonly silentLooks: number;
-  /** Trouble was told and is not over. */
+  /** Whether an alert was sent and has not cleared yet. */
   readonly inTrouble: boolean;
-  /** From 0 to 1. */
+  /** A random number from 0 to 1. */
   readonly random: number;
 }
 
 /**
- * From the beginning of one look to that of the next, in ms. A quarter of the period after a first sighting; longer and longer, up to
- * five periods, while a member does not answer; the plain period while there is trouble.
+ * Returns the time in ms from the start of one probe to the start of the next. It is a quarter of the period if an
+ * observation needs confirmation, and the normal period while an alert is active. Otherwise it backs off to at most
+ * five periods while a member does not respond.
  */
-export function waitUntilNext({ periodMs, again, silentLooks, inTrouble, random }: Pace): number {
+export function computeNextProbeDelay({ periodMs, again, silentLooks, inTrouble, random }: ScheduleInput): number {
   if (again) return periodMs / 4;
-  const times = inTrouble ? 1 : Math.min(LONGEST, Math.max(1, silentLooks - PATIENCE + 1));
-  const jittered = periodMs * times * (1 - JITTER + 2 * JITTER * random);
-  return Math.min(LONGEST * periodMs, jittered);
+  const factor = inTrouble ? 1 : Math.min(MAX_BACKOFF_FACTOR, Math.max(1, silentLooks - PROBES_BEFORE_BACKOFF + 1));
+  const jittered = periodMs * factor * (1 - JITTER + 2 * JITTER * random);
+  return Math.min(MAX_BACKOFF_FACTOR * periodMs, jittered);
 }

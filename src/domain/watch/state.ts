@@ -1,39 +1,42 @@
 /**
- * What the watch remembers of a cluster from look to look, and across restarts. Owns the record; what follows from
- * it is in `decide.ts`.
+ * The monitoring state of a cluster, which persists across probes and restarts. The state transitions are in
+ * `decide.ts`.
  */
 
-/** Troubles that one look saw and none has confirmed yet. */
+/** Problems that one probe observed and that no second probe has confirmed yet. */
 export interface Suspicion {
-  /** First sighting, ms UTC. */
+  /** When the problems were first observed (epoch ms). */
   readonly at: number;
   readonly keys: readonly string[];
   readonly members: readonly string[];
 }
 
 export interface WatchState {
-  /** Last look at which every member answered and nothing was out of step, ms UTC. */
+  /** The time of the last probe in which every member responded and the cluster was healthy (epoch ms). */
   readonly lastGood: number | null;
   readonly suspicion: Suspicion | null;
-  /** First sighting of what is going on now, ms UTC. */
+  /** When the current problem was first observed (epoch ms). */
   readonly badSince: number | null;
-  /** What was said of it: never said again before it is over. */
+  /** The keys of the alerts already sent. They are not sent again until the problem has cleared. */
   readonly told: readonly string[];
-  /** First look after trouble that saw none, ms UTC. */
+  /** The time of the first healthy probe after a problem (epoch ms). */
   readonly goodSince: number | null;
-  /** Since when members that are ahead have been waiting, ms UTC. */
+  /** When the current rolling refresh was first observed (epoch ms). */
   readonly aheadSince: number | null;
-  /** Warnings seen at the last look and not said yet. */
+  /** The keys of the warnings that the last probe observed and that have not been sent yet. */
   readonly hinted: readonly string[];
-  /** Warnings that were said: null while they hold, else since when they don't, ms UTC. */
+  /**
+   * The warnings already sent, by key. The value is null while the warning is active, and otherwise the time when it
+   * cleared (epoch ms).
+   */
   readonly warned: Readonly<Record<string, number | null>>;
-  /** Sightings that the second look did not confirm. */
+  /** The number of suspected problems that a second probe did not confirm. */
   readonly flaps: number;
-  /** Looks in a row at which somebody did not answer. */
+  /** The number of consecutive probes in which a member did not respond. */
   readonly silentLooks: number;
 }
 
-export const FIRST_STATE: WatchState = {
+export const INITIAL_WATCH_STATE: WatchState = {
   lastGood: null,
   suspicion: null,
   badSince: null,
@@ -46,8 +49,8 @@ export const FIRST_STATE: WatchState = {
   silentLooks: 0,
 };
 
-/** Whether it is worth a write: what moves at every look alone is not. */
-export function isWorthKeeping(before: WatchState, after: WatchState): boolean {
-  const still = { lastGood: null, silentLooks: 0 };
-  return JSON.stringify({ ...before, ...still }) !== JSON.stringify({ ...after, ...still });
+/** Returns whether the state has changed enough to be saved. Fields that change with every probe are ignored. */
+export function shouldPersistState(before: WatchState, after: WatchState): boolean {
+  const ignored = { lastGood: null, silentLooks: 0 };
+  return JSON.stringify({ ...before, ...ignored }) !== JSON.stringify({ ...after, ...ignored });
 }

@@ -1,51 +1,59 @@
 /**
- * The one way into `running`: for a first or scheduled start, a resume, and the recovery after a crash, restore or take-over. A run is
- * admitted if its approvals count, the lease is its own, and its remaining steps fit a fresh probe.
+ * The admission check is the only way for a run to enter `running`. It covers a first or scheduled start, a resume, and
+ * recovery after a crash, restore or takeover. A run is admitted if its approvals are valid, it holds the lease, and
+ * its remaining steps are still valid according to a fresh probe.
  *
- * Acquiring a lease also needs an open change window. If the run had a lease and lost it, it needs a new approval too. A run whose lease
- * is unbroken may be finished outside the window, so that a half-done change is not stranded.
+ * Acquiring a lease also requires an open change window. A run that lost its lease needs a new approval too. A run with
+ * an intact lease may finish outside the window, so that a change is not left half done.
  *
- * No step is sent without a granted lease, and only this module grants a new one (`test/architecture.test.ts`).
+ * No step is sent without a granted lease, and only this module grants a new one (enforced by
+ * `test/architecture.test.ts`).
  */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { verbOf } from '../../domain/plan/step-type.ts';
-import { baselineOf } from '../../domain/planner/index.ts';
+import { findStepType } from '../../domain/plan/step-type.ts';
+import { captureBaseline } from '../../domain/planner/index.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { stepsOf } from '../../domain/run/steps.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import { listRunSteps } from '../../domain/run/steps.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { startRecordOf } from '../../domain/verification/index.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
+import { buildStartRecord } from '../../domain/verification/index.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import type { RunContext } from '../run-context.ts';
-import type { Denied } from '../outcome.ts';
+import type { AdmissionDenial } from '../outcome.ts';
 import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLease } from '../lease/run-lease.ts';
-import { lookAgain, planInputOf, type Seen } from '../reprobe.ts';
-import type { Held } from '../lease/client.ts';
+import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
+import type { LeaseHeld } from '../lease/client.ts';
 import { checkDigest, checkPermission, checkStart } from './permission.ts';
-import { checkPlan, createDifferenceFilter, findDifference, silentMember, waitBetweenProbes } from './plan-check.ts';
-import { sendLook } from '../send.ts';
-import { saveStart } from './start-record.ts';
+import {
+  checkPlan,
+  createDifferenceFilter,
+  findDifference,
+  toUnresponsiveDifference,
+  waitBetweenProbes,
+} from './plan-check.ts';
+import { checkPostcondition } from '../send.ts';
+import { saveRunStart } from './start-record.ts';
 
 export type Admission =
   | { readonly kind: 'admitted'; readonly run: Run }
-  | Denied
-  /** The process is draining, or the run changed its state during the check. */
+  | AdmissionDenial
+  /** The process is shutting down, or the run's state changed during the check. */
   | { readonly kind: 'interrupted'; readonly run: Run };
 
 export interface AdmissionRequest {
-  /** Recorded in the commit that makes the run `running`. */
+  /** Builds the timeline entry for the commit that moves the run to `running`. */
   readonly entry: () => NewTimelineEntry;
-  /** Called once the check has passed, before that commit. */
+  /** Called after the check has passed and before the run moves to `running`. */
   readonly onPassed?: () => Promise<void>;
 }
 
-type Check =
-  | { readonly kind: 'passed'; readonly until: number; readonly seen: Seen }
-  | Denied
+type AdmissionCheck =
+  | { readonly kind: 'passed'; readonly until: number; readonly snapshot: RunSnapshot }
+  | AdmissionDenial
   | { readonly kind: 'draining' };
 
-/** `run` is `approved`, `paused`, or left `running` by an earlier process. A denial does not change its state. */
+/** `run` must be `approved`, `paused`, or left `running` by a previous process. A denial does not change its state. */
 export async function admit(context: RunContext, run: Run, { entry, onPassed }: AdmissionRequest): Promise<Admission> {
   const { deps, journal } = context;
   const isFirst = run.state === 'approved';
@@ -55,25 +63,28 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
   if (check.kind === 'denied') return check;
   if (check.kind === 'draining') return { kind: 'interrupted', run };
   if (isFirst) {
-    const baseline = baselineOf(planInputOf(context, run, check.seen));
-    await saveStart(deps.store, run, { ...startRecordOf(check.seen.observation, check.seen.diagnosis), baseline });
+    const baseline = captureBaseline(buildPlanInput(context, run, check.snapshot));
+    await saveRunStart(deps.store, run, {
+      ...buildStartRecord(check.snapshot.observation, check.snapshot.diagnosis),
+      baseline,
+    });
   }
   await grantLease(context, check.until);
   if (isFirst) await deps.failpoints.hit('before-running');
   if ((await journal.read()).state === run.state) await onPassed?.();
-  const moved = await journal.enterRunning({ from: run.state, entries: [entry()] });
-  if (moved.hasMoved) return { kind: 'admitted', run: moved.run };
+  const transition = await journal.enterRunning({ from: run.state, entries: [entry()] });
+  if (transition.hasChanged) return { kind: 'admitted', run: transition.run };
   await releaseUnlessRunning(context, run);
-  return { kind: 'interrupted', run: moved.run };
+  return { kind: 'interrupted', run: transition.run };
 }
 
-async function checkContinuation(context: RunContext, run: Run): Promise<Check> {
+async function checkContinuation(context: RunContext, run: Run): Promise<AdmissionCheck> {
   const damaged = checkDigest(context, run);
   if (damaged !== null) return deny('new-plan', damaged);
   const lease = await confirmLease(context, run);
   if (lease.kind === 'refused') return deny('retry', ...lease.reasons);
-  if (lease.kind === 'held') return checkUnbrokenLease(context, run, lease);
-  // A process that died between releasing the lease and recording the end left nothing to send.
+  if (lease.kind === 'held') return checkIntactLease(context, run, lease);
+  // If the previous process died between releasing the lease and recording the outcome, no steps remain to be sent.
   const wasEnding = run.state === 'running' && run.steps.every(({ state }) => state === 'done');
   if (wasEnding && lease.reasons.every(({ code }) => code === 'marker-gone')) {
     return checkNewLease(context, run, () => checkPermission(context, run, { scope: 'all', at: 'any-time' }));
@@ -81,28 +92,31 @@ async function checkContinuation(context: RunContext, run: Run): Promise<Check> 
   return checkLostLease(context, run, lease.reasons);
 }
 
-async function checkUnbrokenLease(context: RunContext, run: Run, { until, silent }: Held): Promise<Check> {
-  const checkApprovals = (): Promise<RunSays | null> => checkPermission(context, run, { scope: 'all', at: 'any-time' });
-  const lapsed = await checkApprovals();
-  if (lapsed !== null) return deny('approval', lapsed);
+async function checkIntactLease(context: RunContext, run: Run, { until, silent }: LeaseHeld): Promise<AdmissionCheck> {
+  const checkApprovals = (): Promise<RunEvent | null> =>
+    checkPermission(context, run, { scope: 'all', at: 'any-time' });
+  const invalid = await checkApprovals();
+  if (invalid !== null) return deny('approval', invalid);
   const unrecorded = await findUnrecordedStep(context, run, silent);
   if (unrecorded !== null) return unrecorded;
   const plan = await checkPlan(context, run, { isLeaseLost: false });
   if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.what);
-  const lapsedSince = await checkApprovals();
-  return lapsedSince === null ? { kind: 'passed', until, seen: plan.seen } : deny('approval', lapsedSince);
+  const invalidAfterProbe = await checkApprovals();
+  return invalidAfterProbe === null
+    ? { kind: 'passed', until, snapshot: plan.snapshot }
+    : deny('approval', invalidAfterProbe);
 }
 
-async function checkLostLease(context: RunContext, run: Run, why: readonly RunSays[]): Promise<Check> {
-  // With nothing to finish, a new plan costs no more than a new approval.
-  if (!hasSentChange(VERBS, run)) return deny('new-plan', ...why);
+async function checkLostLease(context: RunContext, run: Run, why: readonly RunEvent[]): Promise<AdmissionCheck> {
+  // The run has changed nothing, so a new plan costs no more than a new approval.
+  if (!hasSentChange(STEP_TYPES, run)) return deny('new-plan', ...why);
   if (run.state === 'running') return deny('new-approval', ...why);
-  // Probe first: nobody is asked to approve, and no marker is placed, for steps that cannot run anyway.
+  // Probe first, so that no approval is requested and no lock is acquired for steps that cannot run anyway.
   const plan = await checkPlan(context, run, { isLeaseLost: true });
   if (plan.kind !== 'fits') return plan.kind === 'draining' ? plan : denyPlan(plan.what);
   const unrecorded = await findUnrecordedStep(context, run, []);
   if (unrecorded !== null) return unrecorded;
-  const checkRenewed = (): Promise<RunSays | null> =>
+  const checkRenewed = (): Promise<RunEvent | null> =>
     checkPermission(context, run, { scope: 'renewed', at: context.deps.clock.nowMs() });
   const missing = await checkRenewed();
   if (missing?.code === 'approvals-lapsed' && missing.lapsed.length === 0) return deny('new-approval', ...why);
@@ -110,65 +124,73 @@ async function checkLostLease(context: RunContext, run: Run, why: readonly RunSa
 }
 
 /**
- * The markers are placed before the probe, so that nobody else changes what it reads. Permission is checked before that, so that nobody is
- * kept out in vain, and again afterwards, because a probe can take minutes.
+ * Acquires the lease before probing, so that no other installation can change what the probe reads. Permission is
+ * checked first, to avoid locking others out needlessly, and again afterward, because a probe can take minutes.
  */
 async function checkNewLease(
   context: RunContext,
   run: Run,
-  findObstacle: () => Promise<RunSays | null>,
-): Promise<Check> {
-  const first = await findObstacle();
+  findBlocker: () => Promise<RunEvent | null>,
+): Promise<AdmissionCheck> {
+  const first = await findBlocker();
   if (first !== null) return deny('new-approval', first);
-  const counts = createDifferenceFilter(context);
-  let lease: Held | null = null;
+  const isConfirmed = createDifferenceFilter(context);
+  let lease: LeaseHeld | null = null;
   while (!context.draining.aborted) {
     if (lease === null || lease.silent.length > 0 || lease.until <= context.deps.clock.nowMs()) {
-      const answer = await acquireLease(context, run);
-      if (answer.kind === 'refused') return deny('retry', ...answer.reasons);
-      lease = answer;
+      const result = await acquireLease(context, run);
+      if (result.kind === 'refused') return deny('retry', ...result.reasons);
+      lease = result;
     }
-    const seen = await lookAgain(context);
-    const difference = findDifference(context, run, seen, { isLeaseLost: true }) ?? silentMember(lease.silent);
-    const obstacle = await findObstacle();
-    if (obstacle !== null) return withRelease(context, run, deny('new-approval', obstacle));
-    if (difference === null) return { kind: 'passed', until: lease.until, seen };
-    if (counts(difference)) return withRelease(context, run, denyPlan(difference.what));
+    const snapshot = await reprobeCluster(context);
+    const difference =
+      findDifference(context, run, snapshot, { isLeaseLost: true }) ?? toUnresponsiveDifference(lease.silent);
+    const blocker = await findBlocker();
+    if (blocker !== null) return withRelease(context, run, deny('new-approval', blocker));
+    if (difference === null) return { kind: 'passed', until: lease.until, snapshot };
+    if (isConfirmed(difference)) return withRelease(context, run, denyPlan(difference.what));
     await waitBetweenProbes(context);
   }
   return { kind: 'draining' };
 }
 
-/** A step that a member has seen and the store has not: the store is an earlier copy of itself, and its record cannot be trusted. */
+/**
+ * Detects a step that ran on a member but is not recorded in Lockstep's database. The database is then an older copy
+ * and cannot be trusted.
+ */
 async function findUnrecordedStep(
   context: RunContext,
   run: Run,
   silent: readonly MemberName[],
-): Promise<Denied | null> {
-  const unsent = stepsOf(run).filter(
-    (step) => verbOf(VERBS, step)?.leavesTraces && step.record.attempts === 0 && !silent.includes(step.member),
+): Promise<AdmissionDenial | null> {
+  const unsent = listRunSteps(run).filter(
+    (step) =>
+      findStepType(STEP_TYPES, step)?.leavesRunArtifacts && step.record.attempts === 0 && !silent.includes(step.member),
   );
-  const looks = await Promise.all(unsent.map((step) => sendLook(context, step)));
-  const traced = unsent.find((_step, index) => looks[index]?.kind === 'done');
-  if (traced !== undefined) {
+  const checks = await Promise.all(unsent.map((step) => checkPostcondition(context, step)));
+  const executed = unsent.find((_step, index) => checks[index]?.kind === 'done');
+  if (executed !== undefined) {
     await revokeLease(context.deps.store, run.id);
-    return deny('new-plan', { code: 'unknown-traces', id: traced.id, member: traced.member });
+    return deny('new-plan', { code: 'unknown-traces', id: executed.id, member: executed.member });
   }
-  const unknown = unsent.find((_step, index) => looks[index]?.kind === 'unknown');
+  const unknown = unsent.find((_step, index) => checks[index]?.kind === 'unknown');
   return unknown === undefined ? null : deny('retry', { code: 'silent', member: unknown.member });
 }
 
-/** What could not be read may be readable later. */
-function denyPlan(what: RunSays): Denied {
+/**
+ * Builds the denial for a plan mismatch. A retry is suggested if the cause is unreadable data, which may be readable
+ * later.
+ */
+function denyPlan(what: RunEvent): AdmissionDenial {
   const unread = ['unreachable', 'unknown-build', 'rows-unknown'];
   const isUnread = what.code === 'silent' || (what.code === 'misfit' && unread.includes(what.misfit.of));
   return deny(isUnread ? 'retry' : 'new-plan', what);
 }
 
-function deny(remedy: Denied['remedy'], ...why: readonly RunSays[]): Denied {
+function deny(remedy: AdmissionDenial['remedy'], ...why: readonly RunEvent[]): AdmissionDenial {
   return { kind: 'denied', why, remedy };
 }
 
-async function withRelease(context: RunContext, run: Run, denied: Denied): Promise<Denied> {
+async function withRelease(context: RunContext, run: Run, denied: AdmissionDenial): Promise<AdmissionDenial> {
   return { ...denied, why: [...denied.why, ...(await releaseUnlessRunning(context, run))] };
 }

@@ -1,32 +1,32 @@
-/** The first start of an approved run. If it is not admitted, it ends as `stale` and says why. */
+/** Starts an approved run for the first time. If admission is denied, the run ends as `stale` with the reason. */
 import type { Run } from '../../domain/run/run.ts';
 import { admit } from './admit.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
 
-export interface Begun {
-  /** True for the one caller that took the run from `approved` to `running`: only it may work on it. */
-  readonly isOurs: boolean;
-  /** As it is afterwards: `running`, `stale`, `aborted`, or `approved` still when the process drains. */
+export interface StartResult {
+  /** True only for the caller that moved the run from `approved` to `running`. No other caller may execute it. */
+  readonly isOwner: boolean;
+  /** The run after the attempt: `running`, `stale`, `aborted`, or still `approved` if the process is shutting down. */
   readonly run: Run;
 }
 
-export async function begin(context: RunContext, run: Run): Promise<Begun> {
-  if (run.state !== 'approved') return { isOurs: false, run };
+export async function startApprovedRun(context: RunContext, run: Run): Promise<StartResult> {
+  if (run.state !== 'approved') return { isOwner: false, run };
   if (run.abortRequestedBy !== null) return abortBeforeStart(context, run);
   const starts = { code: 'starts', run: run.id, strategy: run.strategy, stages: run.plan.stages.length } as const;
   const admission = await admit(context, run, { entry: () => context.journal.entry('run-started', starts) });
-  if (admission.kind === 'denied') return { isOurs: false, run: await endAsStale(context, run, admission.why) };
-  return { isOurs: admission.kind === 'admitted', run: admission.run };
+  if (admission.kind === 'denied') return { isOwner: false, run: await endAsStale(context, run, admission.why) };
+  return { isOwner: admission.kind === 'admitted', run: admission.run };
 }
 
-async function abortBeforeStart(context: RunContext, run: Run): Promise<Begun> {
+async function abortBeforeStart(context: RunContext, run: Run): Promise<StartResult> {
   const { journal } = context;
-  const moved = await journal.move({
+  const transition = await journal.transition({
     from: ['approved'],
     to: 'aborted',
     explanation: [{ code: 'aborted', by: run.abortRequestedBy, when: 'before-start' }, { code: 'nothing-changed' }],
     entries: [journal.entry('run-ended', { code: 'stands', run: run.id, as: 'aborted-before-start' })],
   });
-  return { isOurs: false, run: moved.run };
+  return { isOwner: false, run: transition.run };
 }

@@ -1,22 +1,30 @@
-/** The part of the admission check that needs no member: approvals, change window, and the integrity and age of the plan. */
-import { digest } from '../../domain/plan/digest.ts';
+/**
+ * The part of the admission check that contacts no member: approvals, the change window, and the plan's integrity and
+ * age.
+ */
+import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { ApprovalScope } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import type { RunContext } from '../run-context.ts';
 
-/** A run does not start later than this after its time, because its people may no longer be watching. */
-const LATEST_START_MS = 5 * 60_000;
+/**
+ * Maximum delay past a run's scheduled start or approval expiry. After that, the operators may no longer be watching.
+ */
+const MAX_START_DELAY_MS = 5 * 60_000;
 
-/** Null if the approvals count and, unless one is break-glass, the change window is open at `at`. */
+/**
+ * Returns null if the approvals are valid and the change window is open at `at`. A break-glass approval bypasses the
+ * window.
+ */
 export async function checkPermission(
   context: RunContext,
   run: Run,
   { scope, at }: { readonly scope: ApprovalScope; readonly at: number | 'any-time' },
-): Promise<RunSays<'approvals-lapsed' | 'outside-window'> | null> {
+): Promise<RunEvent<'approvals-lapsed' | 'outside-window'> | null> {
   const { deps } = context;
-  // The configuration may have been reloaded since the context was made.
+  // The configuration may have been reloaded since the context was created.
   const cluster = deps.findCluster(run.cluster) ?? context.cluster;
   const { shortfall, isBreakGlass } = await deps.checkApprovals(run, scope);
   if (shortfall !== null) return { code: 'approvals-lapsed', ...shortfall };
@@ -24,21 +32,24 @@ export async function checkPermission(
   return closed === null ? null : { code: 'outside-window', cluster: cluster.name, window: closed.says.window };
 }
 
-/** Null if the approved run may start: now, or at its scheduled time if that is still ahead. */
-export async function checkStart(context: RunContext, run: Run, scope: 'start' | 'all'): Promise<RunSays | null> {
+/** Returns null if the approved run may start, either now or at its scheduled time if that is in the future. */
+export async function checkStart(context: RunContext, run: Run, scope: 'start' | 'all'): Promise<RunEvent | null> {
   const { codeVersion, clock } = context.deps;
   const { startsAt } = run.plan;
   const now = clock.nowMs();
-  if (startsAt !== undefined && now - startsAt > LATEST_START_MS) return { code: 'start-missed', at: startsAt };
-  if (startsAt === undefined && now - run.expiresAt > LATEST_START_MS) return { code: 'approval-expired' };
+  if (startsAt !== undefined && now - startsAt > MAX_START_DELAY_MS) return { code: 'start-missed', at: startsAt };
+  if (startsAt === undefined && now - run.expiresAt > MAX_START_DELAY_MS) return { code: 'approval-expired' };
   if (run.codeVersion !== codeVersion) {
     return { code: 'other-version', did: 'drafted', by: run.codeVersion, now: codeVersion };
   }
   return checkDigest(context, run) ?? checkPermission(context, run, { scope, at: Math.max(now, startsAt ?? now) });
 }
 
-/** Only the version that made a plan can compute its digest: others read the stored plan into another form. */
-export function checkDigest({ deps }: RunContext, run: Run): RunSays | null {
-  const differs = run.codeVersion === deps.codeVersion && digest(run.plan, run.compiled) !== run.digest;
+/**
+ * Checks the digest only if this Lockstep version created the plan. Other versions may deserialize it differently and
+ * compute a different digest.
+ */
+export function checkDigest({ deps }: RunContext, run: Run): RunEvent | null {
+  const differs = run.codeVersion === deps.codeVersion && computePlanDigest(run.plan, run.compiled) !== run.digest;
   return differs ? { code: 'digest-differs' } : null;
 }

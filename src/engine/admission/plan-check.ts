@@ -1,99 +1,118 @@
-/** The part of the admission check that probes the cluster: does the plan, or what remains of it, still fit? */
+/**
+ * The part of the admission check that probes the cluster to confirm that the plan, or its remaining steps, are still
+ * valid.
+ */
 import { canonicalJson } from '../../domain/common/canonical.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import { findMisfit } from '../../domain/planner/remaining-steps.ts';
-import { mayBeOutdated, stillHolds } from '../../domain/planner/revalidate.ts';
+import { findPlanMismatch } from '../../domain/planner/remaining-steps.ts';
+import { mayRowsBeStale, revalidatePlan } from '../../domain/planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { ChangedSays } from '../../domain/message-params/changed.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import { changedWords, stillCheckingWords } from '../../messages/changed.ts';
+import type { PlanChangeParams } from '../../domain/message-params/changed.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatPlanChange, formatStillChecking } from '../../messages/changed.ts';
 import type { RunContext } from '../run-context.ts';
-import { lookAgain, planInputOf, type Seen } from '../reprobe.ts';
+import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 
-const PAUSE_MS = 2_000;
-/** A member in a crash loop fails every few seconds, on a busy host every minute. For this long it may look like something else. */
+const PROBE_INTERVAL_MS = 2_000;
+/**
+ * How long a difference may be transient. A crash-looping member fails every few seconds, or once a minute on a busy
+ * host, and can appear to be in another state in between.
+ */
 const TRANSIENT_MS = 90_000;
 
-export interface Difference {
-  readonly what: RunSays;
-  /** Equal for the same difference, whatever its details. */
+export interface PlanDifference {
+  readonly what: RunEvent;
+  /** A key that identifies the same difference across probes, regardless of its details. */
   readonly topic: string;
-  /** Another probe could give another answer. */
+  /** Another probe could give a different result. */
   readonly mayBeTransient: boolean;
 }
 
 export type PlanCheck =
-  | { readonly kind: 'fits'; readonly seen: Seen }
-  | { readonly kind: 'differs'; readonly what: RunSays }
+  | { readonly kind: 'fits'; readonly snapshot: RunSnapshot }
+  | { readonly kind: 'differs'; readonly what: RunEvent }
   | { readonly kind: 'draining' };
 
-/** Decides whether a difference counts: when two probes in a row agree on it, or, if it may be transient, when it outlasts the limit. */
-export function createDifferenceFilter({ deps }: RunContext): (difference: Difference) => boolean {
+/**
+ * Returns a predicate that confirms a difference once two consecutive probes report it. A possibly transient difference
+ * is confirmed only after `TRANSIENT_MS`.
+ */
+export function createDifferenceFilter({ deps }: RunContext): (difference: PlanDifference) => boolean {
   const until = deps.clock.monotonicMs() + TRANSIENT_MS;
   let previous: string | null = null;
   return ({ topic, mayBeTransient }) => {
-    const counts = deps.clock.monotonicMs() >= until || (!mayBeTransient && topic === previous);
+    const isConfirmed = deps.clock.monotonicMs() >= until || (!mayBeTransient && topic === previous);
     previous = topic;
-    return counts;
+    return isConfirmed;
   };
 }
 
 export async function waitBetweenProbes({ deps, draining }: RunContext): Promise<void> {
-  await deps.timers.sleep(PAUSE_MS, draining);
+  await deps.timers.sleep(PROBE_INTERVAL_MS, draining);
 }
 
-/** Probes until the plan fits or a difference counts. */
+/** Probes repeatedly until the plan is valid or a difference is confirmed. */
 export async function checkPlan(
   context: RunContext,
   run: Run,
   lease: { readonly isLeaseLost: boolean },
 ): Promise<PlanCheck> {
-  const counts = createDifferenceFilter(context);
+  const isConfirmed = createDifferenceFilter(context);
   for (let probes = 1; !context.draining.aborted; probes += 1) {
-    const seen = await lookAgain(context);
-    const difference = findDifference(context, run, seen, lease);
-    if (difference === null) return { kind: 'fits', seen };
-    if (counts(difference)) return { kind: 'differs', what: difference.what };
-    if (probes === 2) context.deps.tell(run.id, stillCheckingWords(run.id, TRANSIENT_MS / 1000));
+    const snapshot = await reprobeCluster(context);
+    const difference = findDifference(context, run, snapshot, lease);
+    if (difference === null) return { kind: 'fits', snapshot };
+    if (isConfirmed(difference)) return { kind: 'differs', what: difference.what };
+    if (probes === 2) context.deps.notify(run.id, formatStillChecking(run.id, TRANSIENT_MS / 1000));
     await waitBetweenProbes(context);
   }
   return { kind: 'draining' };
 }
 
-/** A run that has changed nothing is planned again and must come out the same. */
+/**
+ * Compares the plan with a snapshot. A run that has changed nothing is replanned and must yield the same plan.
+ * Otherwise only its remaining steps are checked.
+ */
 export function findDifference(
   context: RunContext,
   run: Run,
-  seen: Seen,
+  snapshot: RunSnapshot,
   lease: { readonly isLeaseLost: boolean },
-): Difference | null {
-  if (hasSentChange(VERBS, run)) {
-    const misfit = findMisfit(run, seen, lease);
-    if (misfit === null) return null;
+): PlanDifference | null {
+  if (hasSentChange(STEP_TYPES, run)) {
+    const mismatch = findPlanMismatch(run, snapshot, lease);
+    if (mismatch === null) return null;
     const mayBeTransient =
-      misfit.of === 'rows-unknown' ||
-      misfit.of === 'unknown-build' ||
-      (misfit.of === 'rows-changed' && mayBeOutdated(seen.diagnosis));
-    return { what: { code: 'misfit', misfit }, topic: canonicalJson(misfit), mayBeTransient };
+      mismatch.of === 'rows-unknown' ||
+      mismatch.of === 'unknown-build' ||
+      (mismatch.of === 'rows-changed' && mayRowsBeStale(snapshot.diagnosis));
+    return { what: { code: 'misfit', misfit: mismatch }, topic: canonicalJson(mismatch), mayBeTransient };
   }
-  const holding = stillHolds(run.plan, planInputOf(context, run, seen), VERBS);
-  if (holding.kind === 'holds') return null;
-  return { what: changeOf(holding.what), topic: topicOf(holding.what), mayBeTransient: holding.mayBlur };
+  const revalidation = revalidatePlan(run.plan, buildPlanInput(context, run, snapshot), STEP_TYPES);
+  if (revalidation.kind === 'holds') return null;
+  return {
+    what: toChangeEvent(revalidation.what),
+    topic: getDifferenceKey(revalidation.what),
+    mayBeTransient: revalidation.mayBeTransient,
+  };
 }
 
-/** Other installations cannot see a lease on a member that did not take its marker. */
-export function silentMember([member]: readonly MemberName[]): Difference | null {
+/**
+ * Treats an unresponsive member as a difference, because without its lock file other installations cannot see the lease
+ * there.
+ */
+export function toUnresponsiveDifference([member]: readonly MemberName[]): PlanDifference | null {
   return member === undefined ? null : { what: { code: 'silent', member }, topic: member, mayBeTransient: true };
 }
 
-/** A refusal is stored as text, because the form of its values may change between versions. */
-function changeOf(changed: ChangedSays): RunSays {
-  return changed.of === 'refused' ? { code: 'text', text: changedWords(changed) } : { code: 'changed', changed };
+/** Stores a refusal as formatted text, because the structure of its params may change between Lockstep versions. */
+function toChangeEvent(changed: PlanChangeParams): RunEvent {
+  return changed.of === 'refused' ? { code: 'text', text: formatPlanChange(changed) } : { code: 'changed', changed };
 }
 
-function topicOf(changed: ChangedSays): string {
+function getDifferenceKey(changed: PlanChangeParams): string {
   if (changed.of !== 'refused' || changed.says.of !== 'finding') return canonicalJson(changed);
   const { kind, members } = changed.says.finding;
   return canonicalJson({ kind, members });

@@ -1,58 +1,64 @@
 /**
- * An approved run that begins at an appointed moment. Owns the waiting, and the review and reminder an hour before. Nothing of it is
- * kept but in the store: another process waits on.
+ * Waits for the scheduled start of an approved run, and rechecks the run and posts a reminder one hour before. All
+ * state is in the database, so the wait continues after a restart.
  */
 import type { Run } from '../../domain/run/run.ts';
-import { saysOf } from '../../domain/timeline/older-texts.ts';
+import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
 import { checkStart } from './permission.ts';
 
-const WORD_BEFORE_MS = 60 * 60_000;
-/** A host that slept, or whose clock was set, is noticed within so long. */
-const LOOK_MS = 60_000;
+const REMINDER_LEAD_MS = 60 * 60_000;
+/** Polling interval. It bounds how long a host suspend or a clock change goes unnoticed. */
+const POLL_INTERVAL_MS = 60_000;
 
-export function isAhead({ plan }: Run, now: number): boolean {
+export function isStartInFuture({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
 }
 
-/** Ends a scheduled run as `stale` now if it could not start at its time, while there is still time to plan it again. */
+/**
+ * Ends a scheduled run as `stale` immediately if it could not start at its scheduled time, which leaves time to plan it
+ * again.
+ */
 export async function reviewScheduled(context: RunContext, run: Run): Promise<Run> {
-  const obstacle = await checkStart(context, run, 'all');
-  return obstacle === null ? run : endAsStale(context, run, [obstacle]);
+  const blocker = await checkStart(context, run, 'all');
+  return blocker === null ? run : endAsStale(context, run, [blocker]);
 }
 
-/** True when its moment has come; false when it ended before, or the process drains. A store that is in trouble is asked again. */
+/**
+ * Resolves to true at the start time, or to false if the run ends first or the process is shutting down. Database
+ * errors are retried.
+ */
 export async function awaitStart(context: RunContext): Promise<boolean> {
   const { deps, draining, id } = context;
   while (!draining.aborted) {
-    const left = await untilStart(context).catch((cause: unknown) => {
+    const remainingMs = await pollTimeUntilStart(context).catch((cause: unknown) => {
       deps.log.warn('a run that waits for its time could not be read', { run: id, why: String(cause) });
-      return LOOK_MS;
+      return POLL_INTERVAL_MS;
     });
-    if (left === null || left <= 0) return left !== null;
-    await deps.timers.sleep(Math.min(left, LOOK_MS), draining);
+    if (remainingMs === null || remainingMs <= 0) return remainingMs !== null;
+    await deps.timers.sleep(Math.min(remainingMs, POLL_INTERVAL_MS), draining);
   }
   return false;
 }
 
-/** In ms; null when it is not waited for any more. */
-async function untilStart(context: RunContext): Promise<number | null> {
+/** Returns the time until the start in ms, or null if the run is no longer waiting. */
+async function pollTimeUntilStart(context: RunContext): Promise<number | null> {
   const run = await context.journal.read();
   if (run.state !== 'approved') return null;
-  const left = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
-  if (left > 0 && left <= WORD_BEFORE_MS) await sayIfNews(context, run);
-  return left;
+  const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
+  if (remainingMs > 0 && remainingMs <= REMINDER_LEAD_MS) await remindIfNeeded(context, run);
+  return remainingMs;
 }
 
-/** Once; and not to those who approved it within that hour. */
-async function sayIfNews(context: RunContext, run: Run): Promise<void> {
+/** Posts the reminder once, unless the run was approved less than an hour before its start. */
+async function remindIfNeeded(context: RunContext, run: Run): Promise<void> {
   const { deps, journal } = context;
   const { id, plan, approvals } = run;
   const at = plan.startsAt ?? 0;
-  if (approvals.some((approval) => approval.at >= at - WORD_BEFORE_MS)) return;
+  if (approvals.some((approval) => approval.at >= at - REMINDER_LEAD_MS)) return;
   const entries = await deps.store.listTimeline({ run: id, kind: 'note' });
-  if (entries.some((entry) => saysOf(entry).some(({ code }) => code === 'starts-soon'))) return;
+  if (entries.some((entry) => getEntryPayloads(entry).some(({ code }) => code === 'starts-soon'))) return;
   if ((await reviewScheduled(context, run)).state !== 'approved') return;
   await journal.note([journal.entry('note', { code: 'starts-soon', run: id, at })]);
 }

@@ -1,6 +1,6 @@
 /**
- * What was true on the members when the run started: instances and processes that must live on, heartbeats that must advance.
- * Kept in the store, since the end may be judged by another process than the one that began.
+ * The state of the members when a run started: instances and processes that must survive, and heartbeats that must
+ * advance. It is saved in the database, because a different process may verify the run.
  */
 import { z } from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
@@ -14,15 +14,18 @@ export interface RunStart extends StartRecord {
   readonly baseline: Baseline;
 }
 
-export async function saveStart(store: Store, run: Run, start: RunStart): Promise<void> {
+export async function saveRunStart(store: Store, run: Run, start: RunStart): Promise<void> {
   await store.setMeta(metaKey(run), JSON.stringify(start));
 }
 
-/** Our own writing; without it (a store of an older version) the plan's baseline holds. */
-export async function findStart(store: Store, run: Run): Promise<RunStart> {
+/**
+ * Loads the saved start state. Falls back to the plan's baseline for runs from older Lockstep versions, which did not
+ * save one.
+ */
+export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
   const text = await store.getMeta(metaKey(run));
   if (text === null) return { baseline: run.plan.baseline, heartbeats: {}, pids: {} };
-  const start = START.safeParse(parseJson(text));
+  const start = RUN_START_SCHEMA.safeParse(parseJson(text));
   if (!start.success) throw new Error(`what was kept of the start of ${run.id} is damaged`, { cause: start.error });
   return start.data;
 }
@@ -31,8 +34,8 @@ const member = z.string().transform(requireMemberName);
 const PIDS = z.array(z.number());
 const BY_MEMBER = z.record(z.string(), z.number().nullable());
 
-/** Loose: a field that is added to the baseline must not be lost on its way to the verification. */
-const START = z.looseObject({
+/** The schema is loose so that fields added to the baseline are passed through to verification. */
+const RUN_START_SCHEMA = z.looseObject({
   baseline: z.looseObject({
     targets: z.array(z.looseObject({ member, rowId: z.number(), extensions: z.number(), schema: z.number() })),
     databaseSchema: z.number(),

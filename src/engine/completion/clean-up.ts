@@ -1,75 +1,90 @@
 /**
- * What is undone unattended: a patch file of this run that LXD has not taken, and what an upgrade has prepared. Only the approved texts
- * of the plan's own `remove-patch` and `tidy-upgrade` are sent. The first touches nothing but a file with this run's mark.
+ * Automatic cleanup on the members: removes the run's unconsumed patch file, reverts upgrade preparations, and releases
+ * the lease. The only steps sent are the plan's own approved `remove-patch` and `tidy-upgrade` scripts. `remove-patch`
+ * deletes only a file with this run's header.
  */
 import type { PlanStep } from '../../domain/plan/step.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { execLimitMs, type Sent, sendCleanup, sendLook } from '../send.ts';
-import { isPartlyInstalled, leftByTidying } from '../../domain/run/left-behind.ts';
-import { KEEP_STORE_CLOSED } from '../../lxd/shell/store.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition } from '../send.ts';
+import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/left-behind.ts';
+import { KEEP_STORE_BLOCKED } from '../../lxd/shell/store.ts';
 import type { RunContext } from '../run-context.ts';
-import { stepsOf, type RunStep } from '../../domain/run/steps.ts';
+import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
 
-/** What may be left. That a file is gone is noted in the timeline alone: in the reason of a pause it reads like a fault. */
-export async function removeOwnPatch(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  const steps = stepsOf(run);
+/**
+ * Removes the run's patch files and returns a warning for each that may remain. A successful removal is recorded only
+ * in the timeline, because it would look like an error in a pause reason.
+ */
+export async function removeOwnPatch(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  const steps = listRunSteps(run);
   const written = steps.filter(({ call, record }) => call.kind === 'write-patch' && record.attempts > 0);
   const removing = steps
     .filter(({ call }) => call.kind === 'remove-patch')
     .flatMap((step) => {
       const writing = written.find(({ member }) => member === step.member);
-      return writing === undefined ? [] : [removeOn(context, run, step, writing)];
+      return writing === undefined ? [] : [removePatchOnMember(context, run, step, writing)];
     });
   return (await Promise.all(removing)).flat();
 }
 
-async function removeOn(context: RunContext, run: Run, step: PlanStep, writing: RunStep): Promise<readonly RunSays[]> {
+async function removePatchOnMember(
+  context: RunContext,
+  run: Run,
+  step: PlanStep,
+  writing: RunStep,
+): Promise<readonly RunEvent[]> {
   const { journal } = context;
-  await outlast(context, writing);
+  await waitForStepTimeout(context, writing);
   const sent = await sendUnlessDone(context, run, step);
   const about = { run: run.id, member: step.member };
-  const says: RunSays =
+  const event: RunEvent =
     sent.kind === 'done' ? { code: 'patch-gone', ...about } : { code: 'patch-unsure', ...about, why: sent.note };
-  await journal.note([journal.entry('note', says, { member: step.member, evidence: sent.output })]);
-  return sent.kind === 'done' ? [] : [says];
+  await journal.note([journal.entry('note', event, { member: step.member, evidence: sent.output })]);
+  return sent.kind === 'done' ? [] : [event];
 }
 
-/** After a crash the file may still be on its way. Only a sending without a known outcome can be, and only until its limit. */
-async function outlast(context: RunContext, step: RunStep): Promise<void> {
+/**
+ * Waits until a `write-patch` step with an unknown outcome has timed out. After a crash, its script may still be
+ * running and could create the file.
+ */
+async function waitForStepTimeout(context: RunContext, step: RunStep): Promise<void> {
   const { deps, draining } = context;
   const { state, startedAt } = step.record;
   if (state !== 'started' && state !== 'unknown') return;
-  const left = (startedAt ?? 0) + execLimitMs(context, step) - deps.clock.nowMs();
+  const left = (startedAt ?? 0) + computeExecTimeoutMs(context, step) - deps.clock.nowMs();
   if (left > 0) await deps.timers.sleep(left, draining);
 }
 
-/** Puts back what an upgrade has prepared and not tidied up. Says where that failed. */
-export async function tidyUpgrade(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  const steps = stepsOf(run);
+/** Reverts any upgrade preparations that have not been cleaned up yet, and reports the members on which that failed. */
+export async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  const steps = listRunSteps(run);
   const prepared = steps
     .filter(({ call, record }) => call.kind === 'prepare-upgrade' && record.attempts > 0)
     .map(({ member }) => member);
   const due = steps.filter(
     ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
   );
-  const settings = isPartlyInstalled(run) ? KEEP_STORE_CLOSED : '';
-  const tidied = await Promise.all(
+  const settings = isPartlyInstalled(run) ? KEEP_STORE_BLOCKED : '';
+  const results = await Promise.all(
     due.map(async (step) => ({ member: step.member, ...(await sendUnlessDone(context, run, step, settings)) })),
   );
-  const left = tidied.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
-  return [...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]), ...leftByTidying(tidied)];
+  const left = results.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
+  return [
+    ...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]),
+    ...listCleanupLeftovers(results),
+  ];
 }
 
-/** A process that died on its way to the end may have been here before. */
+/** Checks the postcondition before sending the step, because a previous process may have sent it before crashing. */
 async function sendUnlessDone(
   context: RunContext,
   run: Run,
   step: PlanStep,
   settings: string = '',
-): Promise<Pick<Sent, 'kind' | 'note' | 'output'>> {
-  const seen = await sendLook(context, step);
-  return seen.kind === 'done'
-    ? { kind: 'done', note: seen.note, output: null }
+): Promise<Pick<SendResult, 'kind' | 'note' | 'output'>> {
+  const check = await checkPostcondition(context, step);
+  return check.kind === 'done'
+    ? { kind: 'done', note: check.note, output: null }
     : sendCleanup(context, run, step, settings);
 }

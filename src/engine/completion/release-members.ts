@@ -1,11 +1,14 @@
-/** The last that a run does on its members, however it ends. The markers go last: until then nobody else changes anything. */
+/** The final cleanup on the members. */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import type { RunContext } from '../run-context.ts';
 import { releaseLease } from '../lease/run-lease.ts';
-import { tidyUpgrade } from './clean-up.ts';
+import { cleanUpUpgrade } from './clean-up.ts';
 
-/** What could not be taken away. */
-export async function leaveMembers(context: RunContext, run: Run): Promise<readonly RunSays[]> {
-  return [...(await tidyUpgrade(context, run)), ...(await releaseLease(context, run))];
+/**
+ * Performs the final cleanup on the members, whatever the run's outcome, and returns what could not be removed. The
+ * locks are released last, so that no other installation can interfere.
+ */
+export async function releaseMembers(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  return [...(await cleanUpUpgrade(context, run)), ...(await releaseLease(context, run))];
 }

@@ -1,12 +1,17 @@
-/** How the cluster is left, for whoever reads of an end that nobody verified. Findings are told by the titles that they have now. */
+/**
+ * Summarizes the remaining findings for a run that ended without full verification. The titles are stored as formatted
+ * text.
+ */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { titleOf } from '../../messages/findings/index.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
 
-const SHOWN = 3;
+const MAX_FINDINGS_SHOWN = 3;
 
-export function foundIn(findings: readonly Finding[]): RunSays {
-  const grave = findings.filter(({ severity }) => severity !== 'info');
-  const shown = grave.slice(0, SHOWN).map((finding) => ({ title: titleOf(finding), severity: finding.severity }));
-  return { code: 'found', findings: shown, more: grave.length - shown.length };
+export function summarizeFindings(findings: readonly Finding[]): RunEvent {
+  const significant = findings.filter(({ severity }) => severity !== 'info');
+  const shown = significant
+    .slice(0, MAX_FINDINGS_SHOWN)
+    .map((finding) => ({ title: formatFindingTitle(finding), severity: finding.severity }));
+  return { code: 'found', findings: shown, more: significant.length - shown.length };
 }

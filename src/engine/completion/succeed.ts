@@ -1,105 +1,118 @@
-/** The end of a run that was verified: old backups go, the members are left, and one commit says how it went. */
-import { vouchedFor } from '../../domain/run/manual-override.ts';
+/** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
+import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import { type Plan, restoresHealing } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { startedSince } from '../../domain/verification/started.ts';
-import { isSideRemark } from '../../domain/watch/assessment.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import type { Undone } from '../../ports/store.ts';
-import { actOf, titleOf } from '../../messages/findings/index.ts';
-import { followUpWords } from '../../messages/plans/index.ts';
-import { mitigatedWords } from '../../messages/runs/end.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { listStartedInstances } from '../../domain/verification/started.ts';
+import { isAdvisory } from '../../domain/watch/assessment.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import type { RolledBackRun } from '../../ports/store.ts';
+import { formatFindingAction, formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
+import { formatMitigationReason } from '../../messages/runs/end.ts';
 import type { RunContext } from '../run-context.ts';
-import { foundIn } from './remaining-findings.ts';
+import { summarizeFindings } from './remaining-findings.ts';
 import { createJournal } from '../journal.ts';
-import type { Seen } from '../reprobe.ts';
+import type { RunSnapshot } from '../reprobe.ts';
 import { pruneBackups } from './prune-backups.ts';
-import { phraseText } from '../../domain/common/rich-text.ts';
-import { leftBy } from '../../domain/run/left-behind.ts';
-import type { Verified } from '../outcome.ts';
-import { leaveMembers } from './release-members.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import { listUnrevertedChanges } from '../../domain/run/left-behind.ts';
+import type { VerifiedOutcome } from '../outcome.ts';
+import { releaseMembers } from './release-members.ts';
 
-/** `accepted` where a person's word stands for a step: the end is as planned, and not all that was to lead there was seen. */
-export async function succeed(context: RunContext, { run, baseline, seen }: Verified): Promise<Run> {
-  const { diagnosis } = seen;
+/**
+ * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
+ * was verified, but Lockstep did not observe every step.
+ */
+export async function completeVerifiedRun(
+  context: RunContext,
+  { run, baseline, snapshot }: VerifiedOutcome,
+): Promise<Run> {
+  const { diagnosis } = snapshot;
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
   const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
-  const kept = leftBy(run, { isEnding: true }).filter(
+  const remainingSettings = listUnrevertedChanges(run, { isEnding: true }).filter(
     ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
   );
-  const holdsRefreshes = kept.some(({ code }) => code === 'refreshes-held');
-  const vouched = vouchedFor(VERBS, run);
-  const state = vouched.length === 0 ? 'succeeded' : 'accepted';
-  const says = [...verifiedEnd(context, run, holdsRefreshes), ...besides({ ...run.plan, baseline }, seen), ...kept];
-  // A member that was given up is sent nothing; the next run on all members removes what is due. Nor does an older backup go for one
-  // that nobody saw.
+  const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
+  const overrides = listManualOverrides(STEP_TYPES, run);
+  const state = overrides.length === 0 ? 'succeeded' : 'accepted';
+  const summary = [
+    ...buildVerifiedSummary(context, run, holdsRefreshes),
+    ...buildSideNotes({ ...run.plan, baseline }, snapshot),
+    ...remainingSettings,
+  ];
+  // Skip backup pruning if a member was excluded or a step was marked as done manually. The next fully observed run on
+  // all members prunes them.
   if (run.plan.givenUp === undefined && state === 'succeeded') await pruneBackups(context);
-  const left = await leaveMembers(context, run);
+  const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
-  const moved = await journal.move({
+  const transition = await journal.transition({
     from: ['running'],
     to: state,
-    explanation: vouched.length === 0 ? null : [...vouched, foundIn(diagnosis.findings)],
-    // The harm is over; whether the matter is closed is for a person, or for the watch, to say.
-    mitigates: isInStep(diagnosis) ? mitigatedWords(id, state) : null,
-    undoes: undone === null ? null : undoneBy(context, undone),
+    explanation: overrides.length === 0 ? null : [...overrides, summarizeFindings(diagnosis.findings)],
+    // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
+    mitigates: hasNoCriticalFindings(diagnosis) ? formatMitigationReason(id, state) : null,
+    undoes: undone === null ? null : buildRolledBackChange(context, undone),
     entries: [
-      ...left.map((one) => journal.entry('note', one)),
-      journal.entry('verified', says),
-      journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...says, ...vouched]),
+      ...leftovers.map((one) => journal.entry('note', one)),
+      journal.entry('verified', summary),
+      journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...summary, ...overrides]),
     ],
   });
   if (undone !== null) await createJournal(deps, undone).publish();
-  return moved.run;
+  return transition.run;
 }
 
-/** Not an end without what is left to a person. */
-function verifiedEnd({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunSays[] {
+/** Builds the verification summary, including the required follow-up for an excluded member. */
+function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
   const ready = plan.baseline.targets.length;
   if (ready === 0) return [{ code: 'only-file-gone' }];
   const { givenUp } = plan;
   const without = givenUp?.member ?? null;
-  const says: RunSays = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
-  return givenUp === undefined ? [says] : [says, { code: 'text', text: followUpWords(givenUp) }];
+  const summary: RunEvent = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
+  return givenUp === undefined ? [summary] : [summary, { code: 'text', text: formatExcludedFollowUp(givenUp) }];
 }
 
-/** What is good to know and no part of the verdict. */
-function besides(plan: Plan, { observation, diagnosis }: Seen): readonly RunSays[] {
-  const started = startedSince(plan.baseline, observation);
+/** Builds informational notes that do not affect the run's result. */
+function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): readonly RunEvent[] {
+  const started = listStartedInstances(plan.baseline, observation);
   return [
     ...(plan.healingS === undefined || !restoresHealing(plan)
       ? []
       : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
     ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
-    ...stillOpen(plan, diagnosis),
+    ...reportRemainingProblem(plan, diagnosis),
   ];
 }
 
-/** A run can end as planned and leave the cluster out of step, as `sql-live` does on different binaries: then another one is due. */
-function stillOpen({ givenUp }: Plan, { findings }: Seen['diagnosis']): readonly RunSays[] {
-  const open = findings.find(({ kind, severity }) => severity !== 'info' && !isSideRemark(kind));
+/**
+ * Reports a problem that remains after the run. For example, `sql-live` on mixed binaries succeeds but leaves version
+ * skew, which needs another run.
+ */
+function reportRemainingProblem({ givenUp }: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
+  const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));
   if (open === undefined || givenUp !== undefined) return [];
   const { command } = open.way;
   return [
     {
       code: 'not-in-step',
-      title: titleOf(open),
-      next: phraseText(actOf(open)),
+      title: formatFindingTitle(open),
+      next: richTextToString(formatFindingAction(open)),
       ...(command === null ? {} : { command }),
     },
   ];
 }
 
-/** Nothing is left that keeps a member from serving; warnings may be. */
-function isInStep({ findings }: Seen['diagnosis']): boolean {
+/** Whether no finding keeps a member offline. Warnings are allowed. */
+function hasNoCriticalFindings({ findings }: RunSnapshot['diagnosis']): boolean {
   return findings.every(({ severity }) => severity !== 'critical');
 }
 
-/** What becomes of the run that this one undid. */
-function undoneBy({ deps, id }: RunContext, undone: Run): Undone {
-  const explanation: readonly RunSays[] = [{ code: 'undone', by: id }];
-  const says: readonly RunSays[] = [{ code: 'stands', run: undone.id, as: 'rolled-back' }, ...explanation];
-  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', says)] };
+/** Builds the state change for the run that this run rolled back. */
+function buildRolledBackChange({ deps, id }: RunContext, undone: Run): RolledBackRun {
+  const explanation: readonly RunEvent[] = [{ code: 'undone', by: id }];
+  const summary: readonly RunEvent[] = [{ code: 'stands', run: undone.id, as: 'rolled-back' }, ...explanation];
+  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', summary)] };
 }

@@ -1,51 +1,60 @@
 /**
- * One step on one member: commit the intent, send, commit the outcome. Where the outcome is not known, look first. Owns that order and
- * the number of attempts.
+ * Executes one step on one member: commit the intent, send the script, then commit the outcome. If the previous outcome
+ * is unknown, the postcondition is checked first. This module also limits the number of attempts.
  */
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { sendStep } from '../send.ts';
 import type { RunContext } from '../run-context.ts';
-import { stepsOf, type RunStep, type Step, recordOf } from '../../domain/run/steps.ts';
+import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
-import { settleLost } from './reconcile-step.ts';
+import { reconcileStep } from './reconcile-step.ts';
 
-/** How often one step may be sent; one that only reads, how often in a row by one process. */
+/**
+ * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
+ * process.
+ */
 const MAX_ATTEMPTS = 3;
-const RECONNECT_PAUSE_MS = 3_000;
+const RECONNECT_DELAY_MS = 3_000;
 
-/** Those that are still to be done, in the order of the plan. */
-export function stepsToDo({ again }: RunContext, run: Run): readonly RunStep[] {
-  return stepsOf(run).filter((step) => step.record.state !== 'done' || again.has(step.key));
+/** Lists the steps that still have to run, in plan order. */
+export function listRemainingSteps({ stepsToRepeat }: RunContext, run: Run): readonly RunStep[] {
+  return listRunSteps(run).filter((step) => step.record.state !== 'done' || stepsToRepeat.has(step.key));
 }
 
-/** Side by side. True when each is done. */
+/** Runs the steps in parallel and returns true if all of them are done. */
 export async function runSteps(context: RunContext, run: Run, steps: readonly RunStep[]): Promise<boolean> {
   const states = await Promise.all(steps.map((step) => runStep(context, run, step)));
   return states.every((state) => state === 'done');
 }
 
-/** What became of it: the state that is recorded. `started` or `pending` only while draining. */
+/**
+ * Runs a step and returns its recorded state. The state is `started` or `pending` only if execution was interrupted, as
+ * during shutdown.
+ */
 async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepState> {
   const { state } = record;
-  const told = context.again.delete(step.key);
-  if ((state === 'done' || state === 'failed') && !told) return state;
-  if (state !== 'started' && state !== 'unknown') return attempt(context, run, step, told);
-  const lost = await settleLost(context, run, step, record);
-  if (lost.kind !== 'not-done' && !(lost.kind === 'unknown' && told)) return lost.kind;
-  return attempt(context, lost.run, step, told);
+  const isForced = context.stepsToRepeat.delete(step.key);
+  if ((state === 'done' || state === 'failed') && !isForced) return state;
+  if (state !== 'started' && state !== 'unknown') return attemptStep(context, run, step, isForced);
+  const reconciled = await reconcileStep(context, run, step, record);
+  if (reconciled.kind !== 'not-done' && !(reconciled.kind === 'unknown' && isForced)) return reconciled.kind;
+  return attemptStep(context, reconciled.run, step, isForced);
 }
 
-/** `told`: a person asked for it, or the plan's own rule does, so it is sent at least once more. */
-async function attempt(context: RunContext, known: Run, step: Step, told: boolean): Promise<StepState> {
-  let run = known;
+/**
+ * `isForced` means that an operator or an automatic retry rule requested the step, so it is sent at least once more
+ * regardless of the attempt limit.
+ */
+async function attemptStep(context: RunContext, initialRun: Run, step: Step, isForced: boolean): Promise<StepState> {
+  let run = initialRun;
   for (let tries = 0; ; tries += 1) {
-    const { state, attempts } = recordOf(run, step);
+    const { state, attempts } = requireStepRecord(run, step);
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
     const used = step.effect === 'read' ? tries : attempts;
-    if (used >= MAX_ATTEMPTS && !(told && tries === 0)) return giveUp(context, run, step);
+    if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
     const intended = await recordIntent(context, step);
     if (intended === null) {
-      if (told && tries === 0) context.again.add(step.key);
+      if (isForced && tries === 0) context.stepsToRepeat.add(step.key);
       return state;
     }
     const { clock } = context.deps;
@@ -56,19 +65,20 @@ async function attempt(context: RunContext, known: Run, step: Step, told: boolea
     if (sent.kind === 'done' || sent.kind === 'failed') return sent.kind;
     if (sent.kind === 'not-sent') {
       if (!sent.retriable || tries + 1 >= MAX_ATTEMPTS) return 'failed';
-      await context.deps.timers.sleep(RECONNECT_PAUSE_MS, context.draining);
+      await context.deps.timers.sleep(RECONNECT_DELAY_MS, context.draining);
       continue;
     }
-    // A wall clock that jumped forward must not shorten the wait for a command that may still be running.
+    // Use the monotonic clock, so that a forward jump of the wall clock cannot shorten the wait for a command that may
+    // still be running.
     const startedAt = clock.nowMs() - (clock.monotonicMs() - sentAt);
-    const lost = await settleLost(context, run, step, { ...recordOf(run, step), startedAt });
-    if (lost.kind !== 'not-done') return lost.kind;
-    run = lost.run;
+    const reconciled = await reconcileStep(context, run, step, { ...requireStepRecord(run, step), startedAt });
+    if (reconciled.kind !== 'not-done') return reconciled.kind;
+    run = reconciled.run;
   }
 }
 
-async function giveUp(context: RunContext, run: Run, step: Step): Promise<StepState> {
-  if (recordOf(run, step).state === 'failed') return 'failed';
+async function failAfterMaxAttempts(context: RunContext, run: Run, step: Step): Promise<StepState> {
+  if (requireStepRecord(run, step).state === 'failed') return 'failed';
   await recordOutcome(context, run, step, { state: 'failed', note: { code: 'attempts', attempts: MAX_ATTEMPTS } });
   return 'failed';
 }

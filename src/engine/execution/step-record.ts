@@ -1,14 +1,14 @@
-/** The two commits of a step: its intent before it is sent, and its outcome afterwards. */
+/** The two commits for each step: its intent before it is sent, and its outcome afterward. */
 import type { Run } from '../../domain/run/run.ts';
-import type { StepSays } from '../../domain/message-params/step.ts';
-import { sightingOf } from '../../domain/run/state-observation.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import type { Sent } from '../send.ts';
+import type { StepNote } from '../../domain/message-params/step.ts';
+import { getStateObservation } from '../../domain/run/state-observation.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import type { SendResult } from '../send.ts';
 import type { RunContext } from '../run-context.ts';
 import { hasLease } from '../lease/run-lease.ts';
 import type { Step } from '../../domain/run/steps.ts';
 
-/** Null when an abort was asked for, or the run has no lease: then nothing begins. */
+/** Returns null, and the step must not start, if an abort was requested or the run has no lease. */
 export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {
   const { deps, journal } = context;
   await deps.failpoints.hit('before-intent', step);
@@ -24,21 +24,21 @@ export async function recordIntent(context: RunContext, step: Step): Promise<Run
   return intended.value;
 }
 
-export async function recordSent(context: RunContext, run: Run, step: Step, sent: Sent): Promise<Run> {
+export async function recordSent(context: RunContext, run: Run, step: Step, sent: SendResult): Promise<Run> {
   const state = sent.kind === 'not-sent' ? 'failed' : sent.kind;
-  const settled = await recordOutcome(context, run, step, {
+  const updated = await recordOutcome(context, run, step, {
     state,
     note: sent.note,
     exitCode: sent.exitCode,
     output: sent.output,
   });
   await context.deps.failpoints.hit('after-outcome', step);
-  return settled;
+  return updated;
 }
 
-interface Came {
+interface StepOutcome {
   readonly state: 'done' | 'failed' | 'unknown';
-  readonly note: StepSays;
+  readonly note: StepNote;
   readonly exitCode?: number | null;
   readonly output?: string | null;
 }
@@ -47,7 +47,7 @@ export async function recordOutcome(
   context: RunContext,
   run: Run,
   step: Step,
-  { state, note, exitCode = null, output = null }: Came,
+  { state, note, exitCode = null, output = null }: StepOutcome,
 ): Promise<Run> {
   const { deps, journal } = context;
   const at = deps.clock.nowMs();
@@ -57,7 +57,7 @@ export async function recordOutcome(
     {
       member: step.member,
       evidence: state === 'done' ? null : output,
-      sighting: state === 'done' ? sightingOf(VERBS, run, step, at) : null,
+      stateObservation: state === 'done' ? getStateObservation(STEP_TYPES, run, step, at) : null,
     },
   );
   const recorded = await deps.store.recordOutcome({

@@ -1,70 +1,93 @@
 /**
- * The verification at the end: probe, judge, wait, until all is as planned, or something is lost for good, or the time is over.
- * Success is never assumed from steps that went well.
+ * The final verification of a run. It probes repeatedly until the cluster is in the planned state, a condition fails
+ * permanently, or the timeout expires. Successful steps alone never count as a successful run.
  */
 import type { Run } from '../../domain/run/run.ts';
-import { beginHistory, foldHistory, judgeEnd, verifyLimitMs } from '../../domain/verification/index.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
+import {
+  createVerifyHistory,
+  updateVerifyHistory,
+  verifyFinalState,
+  computeVerifyTimeoutMs,
+} from '../../domain/verification/index.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import type { RunContext } from '../run-context.ts';
-import { extendLease, hasLease, renewLease, VERIFY_NEED_MS } from '../lease/run-lease.ts';
-import { lookAgain, type Seen } from '../reprobe.ts';
-import { findStart } from '../admission/start-record.ts';
-import { stepsToDo, runSteps } from './execute-step.ts';
-import { type Ending, stoppedAt, endMissed, withoutLease } from '../outcome.ts';
+import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
+import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';
+import { loadRunStart } from '../admission/start-record.ts';
+import { listRemainingSteps, runSteps } from './execute-step.ts';
+import {
+  type RunOutcome,
+  buildStepFailureOutcome,
+  buildVerifyFailureOutcome,
+  buildLeaseFailureOutcome,
+} from '../outcome.ts';
 
-/** Between two looks while members come up. */
-const PROBE_EVERY_MS = 2_000;
-/** Once all are ready only heartbeats are waited for: what a look comes late is time that a person waits for the last word. */
-const PROBE_READY_MS = 500;
-/** Time for the members to be ready at all, once every step is done. */
-const READY_LIMIT_MS = 60_000;
+/** Interval between probes while members are starting. */
+const PROBE_INTERVAL_MS = 2_000;
+/**
+ * Interval between probes once all members are ready. Only heartbeats are outstanding then, and any delay postpones the
+ * result for the user.
+ */
+const READY_PROBE_INTERVAL_MS = 500;
+/** Timeout for all members to become ready after the last step. */
+const READY_TIMEOUT_MS = 60_000;
 
-export async function verifyEnd(context: RunContext, run: Run): Promise<Ending> {
+export async function verifyRun(context: RunContext, run: Run): Promise<RunOutcome> {
   const { deps, draining } = context;
   await deps.failpoints.hit('before-verify');
-  const start = await findStart(deps.store, run);
+  const start = await loadRunStart(deps.store, run);
   const plan = { ...run.plan, baseline: start.baseline };
   const times = { begun: deps.clock.monotonicMs(), allReady: Infinity };
-  let history = beginHistory(start);
+  let history = createVerifyHistory(start);
   for (;;) {
-    const now = await context.journal.read();
-    if (draining.aborted) return { kind: 'as-it-is', run: now };
-    if (now.abortRequestedBy !== null) return { kind: 'aborted', run: now };
+    const current = await context.journal.read();
+    if (draining.aborted) return { kind: 'as-it-is', run: current };
+    if (current.abortRequestedBy !== null) return { kind: 'aborted', run: current };
     const probedAt = deps.clock.monotonicMs();
-    const seen = await lookAgain(context);
-    history = foldHistory(history, seen.observation, seen.diagnosis, plan.baseline.targets);
+    const snapshot = await reprobeCluster(context);
+    history = updateVerifyHistory(history, snapshot.observation, snapshot.diagnosis, plan.baseline.targets);
     if (history.allReadyAt !== null) times.allReady = Math.min(times.allReady, probedAt);
-    // Such as automatic healing, which goes back when every member serves and never before.
-    const due = stepsToDo(context, now).filter(({ stage }) => stage.after === 'verify');
-    const { met, unmet } = judgeEnd({ verbs: VERBS, plan, ...seen, history, settingsAreBack: due.length === 0 });
+    // Steps that must wait for verification, such as restoring automatic healing, which is safe only once every member
+    // is online.
+    const due = listRemainingSteps(context, current).filter(({ stage }) => stage.after === 'verify');
+    const { met, unmet } = verifyFinalState({
+      stepTypes: STEP_TYPES,
+      plan,
+      ...snapshot,
+      history,
+      settingsAreBack: due.length === 0,
+    });
     if (met && due.length === 0) {
-      // What happened while the members were not this run's is not its success.
-      const failure = await renewLease(context, now);
-      if (failure !== null) return withoutLease(now, failure);
-      return { kind: 'verified', run: now, baseline: start.baseline, seen };
+      // Confirm the lease, because the run must not claim a result that was reached while it did not hold the locks.
+      const failure = await renewLease(context, current);
+      if (failure !== null) return buildLeaseFailureOutcome(current, failure);
+      return { kind: 'verified', run: current, baseline: start.baseline, snapshot };
     }
     if (met) {
-      const failure = await extendLease(context, run, VERIFY_NEED_MS);
-      if (failure !== null) return withoutLease(now, failure);
-      // Verified so far; what is put back now is asked for by the next look.
-      if (await runSteps(context, now, due)) continue;
+      const failure = await extendLease(context, run, VERIFY_LEASE_MS);
+      if (failure !== null) return buildLeaseFailureOutcome(current, failure);
+      // All conditions so far are met. The next probe also verifies the settings that these steps restore.
+      if (await runSteps(context, current, due)) continue;
       const after = await context.journal.read();
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
-      return stoppedAt(after, due);
+      return buildStepFailureOutcome(after, due);
     }
-    if (unmet.some(({ lasting }) => lasting) || isOver(context, times, seen)) return endMissed(unmet);
-    const pause = history.allReadyAt === null ? PROBE_EVERY_MS : PROBE_READY_MS;
-    await deps.timers.sleep(pause, draining);
+    if (unmet.some(({ lasting }) => lasting) || hasTimedOut(context, times, snapshot))
+      return buildVerifyFailureOutcome(unmet);
+    const delayMs = history.allReadyAt === null ? PROBE_INTERVAL_MS : READY_PROBE_INTERVAL_MS;
+    await deps.timers.sleep(delayMs, draining);
   }
 }
 
-/** On the monotonic clock. `allReady` is infinite until a probe has found every member ready. */
-interface Times {
+/** Timestamps on the monotonic clock. `allReady` is Infinity until a probe finds every member ready. */
+interface VerifyTimes {
   readonly begun: number;
   readonly allReady: number;
 }
 
-function isOver({ deps }: RunContext, { begun, allReady }: Times, { observation }: Seen): boolean {
-  const now = deps.clock.monotonicMs();
-  return allReady === Infinity ? now - begun > READY_LIMIT_MS : now - allReady > verifyLimitMs(observation);
+function hasTimedOut({ deps }: RunContext, { begun, allReady }: VerifyTimes, { observation }: RunSnapshot): boolean {
+  const current = deps.clock.monotonicMs();
+  return allReady === Infinity
+    ? current - begun > READY_TIMEOUT_MS
+    : current - allReady > computeVerifyTimeoutMs(observation);
 }

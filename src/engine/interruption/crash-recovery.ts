@@ -1,83 +1,95 @@
 /**
- * Recovery of the runs that an earlier process left. A run continues unattended only if it is admitted, and also only inside the change
- * window, with the same version of Lockstep, and at most three times. Otherwise it waits for a person, with what was done and what not.
+ * Recovers runs that a previous process left unfinished. A run continues automatically only if it passes admission, the
+ * change window is open, the Lockstep version is the same, and it has been resumed fewer than three times. Otherwise it
+ * pauses for an operator and reports which stages are done.
  */
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { VERBS } from '../../lxd/steps/index.ts';
-import { stageTitle } from '../../messages/plans/stages.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';
 import type { RunContext } from '../run-context.ts';
-import { endAsStale, pauseRun, stopDenied } from '../completion/finish-run.ts';
-import type { Denied } from '../outcome.ts';
+import { endAsStale, pauseRun, stopDeniedRun } from '../completion/finish-run.ts';
+import type { AdmissionDenial } from '../outcome.ts';
 import { checkPermission, checkStart } from '../admission/permission.ts';
-import { work } from '../execution/execute-stages.ts';
+import { executeRun } from '../execution/execute-stages.ts';
 
-/** Automatic resumes after a crash; the next one waits for a person. */
-const MOST_RESUMES = 3;
+/** Maximum number of automatic resumes after a crash. After that, the run waits for an operator. */
+const MAX_AUTO_RESUMES = 3;
 
-export interface TakeUp {
-  /** Why the store may be an earlier copy of itself; null when nothing speaks for that. */
-  readonly doubt: RunSays | null;
+export interface CrashRecoveryOptions {
+  /** Why the database may be an older copy, or null if there is no sign of that. */
+  readonly staleStoreWarning: RunEvent | null;
 }
 
-export async function takeUpRunning(context: RunContext, run: Run, { doubt }: TakeUp): Promise<Run> {
-  const stop = (denied: Denied): Promise<Run> =>
-    stopDenied(context, run, { ...denied, why: [...denied.why, progressOf(run)] });
-  if (doubt !== null) {
-    return stop({ kind: 'denied', why: [doubt], remedy: hasSentChange(VERBS, run) ? 'new-approval' : 'new-plan' });
+export async function recoverRunningRun(
+  context: RunContext,
+  run: Run,
+  { staleStoreWarning }: CrashRecoveryOptions,
+): Promise<Run> {
+  const stop = (denied: AdmissionDenial): Promise<Run> =>
+    stopDeniedRun(context, run, { ...denied, why: [...denied.why, summarizeProgress(run)] });
+  if (staleStoreWarning !== null) {
+    return stop({
+      kind: 'denied',
+      why: [staleStoreWarning],
+      remedy: hasSentChange(STEP_TYPES, run) ? 'new-approval' : 'new-plan',
+    });
   }
-  const obstacle = await whyNotUnattended(context, run);
-  if (obstacle !== null) return pauseRun(context, [obstacle, progressOf(run)]);
-  // Ending the run sends no step of the plan, so it needs no admission.
-  if (run.abortRequestedBy !== null) return work(context);
+  const blocker = await findAutoResumeBlocker(context, run);
+  if (blocker !== null) return pauseRun(context, [blocker, summarizeProgress(run)]);
+  // Aborting sends none of the remaining steps, so it needs no admission.
+  if (run.abortRequestedBy !== null) return executeRun(context);
   const open = run.steps.filter(({ state }) => state === 'started' || state === 'unknown').length;
   const admission = await admit(context, run, {
     entry: () => context.journal.entry('run-resumed', { code: 'taken-up', run: run.id, open }),
   });
   if (admission.kind === 'denied') return stop(admission);
-  return admission.kind === 'admitted' ? work(context) : admission.run;
+  return admission.kind === 'admitted' ? executeRun(context) : admission.run;
 }
 
-/** A run that cannot start says so now, also if it is scheduled for later. `start` admits it, or waits for its time. */
-export async function takeUpApproved(
+/**
+ * Recovers an approved run. If it cannot start, it ends immediately, even if it is scheduled for later. Otherwise
+ * `start` admits it or waits for its start time.
+ */
+export async function recoverApprovedRun(
   context: RunContext,
   run: Run,
-  { doubt }: TakeUp,
+  { staleStoreWarning }: CrashRecoveryOptions,
   start: () => Promise<Run>,
 ): Promise<Run> {
-  if (run.plan.startsAt === undefined && context.deps.clock.nowMs() >= run.expiresAt) return expire(context, run);
-  const obstacle = (await checkStart(context, run, 'all')) ?? doubt;
-  return obstacle === null ? start() : endAsStale(context, run, [obstacle]);
+  if (run.plan.startsAt === undefined && context.deps.clock.nowMs() >= run.expiresAt) return expireRun(context, run);
+  const blocker = (await checkStart(context, run, 'all')) ?? staleStoreWarning;
+  return blocker === null ? start() : endAsStale(context, run, [blocker]);
 }
 
-async function expire({ journal }: RunContext, run: Run): Promise<Run> {
-  const explanation: readonly RunSays[] = [
+async function expireRun({ journal }: RunContext, run: Run): Promise<Run> {
+  const explanation: readonly RunEvent[] = [
     { code: 'approval-expired' },
     { code: 'nothing-changed' },
     { code: 'draft-again', cluster: run.cluster, strategy: run.strategy },
   ];
   const entries = [journal.entry('expired', [{ code: 'stands', run: run.id, as: 'never-started' }, ...explanation])];
-  return (await journal.move({ from: ['approved'], to: 'expired', explanation, entries })).run;
+  return (await journal.transition({ from: ['approved'], to: 'expired', explanation, entries })).run;
 }
 
-async function whyNotUnattended(context: RunContext, run: Run): Promise<RunSays | null> {
+async function findAutoResumeBlocker(context: RunContext, run: Run): Promise<RunEvent | null> {
   const { codeVersion, clock } = context.deps;
   if (run.codeVersion !== codeVersion)
     return { code: 'other-version', did: 'begun', by: run.codeVersion, now: codeVersion };
-  if (run.resumes >= MOST_RESUMES) return { code: 'often-stopped', times: run.resumes };
-  const obstacle = await checkPermission(context, run, { scope: 'all', at: clock.nowMs() });
-  return obstacle?.code === 'outside-window' ? obstacle : null;
+  if (run.resumes >= MAX_AUTO_RESUMES) return { code: 'often-stopped', times: run.resumes };
+  const blocker = await checkPermission(context, run, { scope: 'all', at: clock.nowMs() });
+  return blocker?.code === 'outside-window' ? blocker : null;
 }
 
-function progressOf({ plan, steps }: Run): RunSays {
-  const titles = (isIt: (states: readonly string[]) => boolean): readonly string[] =>
+function summarizeProgress({ plan, steps }: Run): RunEvent {
+  const titles = (matches: (states: readonly string[]) => boolean): readonly string[] =>
     plan.stages
       .filter((stage) =>
-        isIt(steps.filter(({ id }) => stage.steps.some((step) => step.id === id)).map(({ state }) => state)),
+        matches(steps.filter(({ id }) => stage.steps.some((step) => step.id === id)).map(({ state }) => state)),
       )
-      .map((stage) => stageTitle(plan, stage));
+      .map((stage) => formatStageTitle(plan, stage));
   return {
     code: 'progress',
     done: titles((states) => states.every((state) => state === 'done')),

@@ -1,38 +1,38 @@
 /**
- * A run on which nobody works can't exist: what ends its worker is a fault of Lockstep itself, or a store that did not come back in time.
- * The run is paused then, so that a person decides; one that never began is stale.
+ * Handles a worker that failed because of a bug in Lockstep or a database that stayed unavailable. A run must not
+ * remain active without a worker, so it is paused for an operator decision. A run that never started ends as `stale`.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import { StoreError } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import { pauseRun } from '../completion/finish-run.ts';
 
-/** Rejects when not even that can be written. */
-export async function settleWithoutWorker(context: RunContext, cause: unknown): Promise<Run> {
+/** Rejects if the new state cannot be written either. */
+export async function handleWorkerFailure(context: RunContext, cause: unknown): Promise<Run> {
   const run = await context.journal.read();
   const problem = cause instanceof StoreError ? cause.problem.text : null;
-  const why: readonly RunSays[] = [{ code: 'worker-lost', problem, wasRunning: run.state === 'running' }];
-  if (run.state === 'approved') return leave(context, run, 'stale', [...why, { code: 'nothing-changed' }]);
+  const why: readonly RunEvent[] = [{ code: 'worker-lost', problem, wasRunning: run.state === 'running' }];
+  if (run.state === 'approved') return stopWithoutCleanup(context, run, 'stale', [...why, { code: 'nothing-changed' }]);
   if (run.state !== 'running') return run;
   try {
     return await pauseRun(context, why);
   } catch {
-    // What it does on the members before it pauses may be what failed.
-    return leave(context, run, 'paused', why);
+    // The cleanup on the members may be what failed, so pause without it.
+    return stopWithoutCleanup(context, run, 'paused', why);
   }
 }
 
-async function leave(
+async function stopWithoutCleanup(
   { journal, id }: RunContext,
   run: Run,
   to: 'stale' | 'paused',
-  why: readonly RunSays[],
+  why: readonly RunEvent[],
 ): Promise<Run> {
-  const next: RunSays =
+  const next: RunEvent =
     to === 'stale' ? { code: 'recover', cluster: run.cluster } : { code: 'decide', run: id, canBeDone: null };
   const explanation = [...why, next];
   const kind = to === 'stale' ? 'run-stale' : 'run-paused';
   const entry = journal.entry(kind, [{ code: 'stands', run: id, as: to }, ...explanation]);
-  return (await journal.move({ from: [run.state], to, explanation, entries: [entry] })).run;
+  return (await journal.transition({ from: [run.state], to, explanation, entries: [entry] })).run;
 }

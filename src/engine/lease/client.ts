@@ -1,229 +1,271 @@
 /**
- * The markers of a run on its members: taken before it changes anything, renewed before it could outlive them, taken away at its end.
- * Owns their life: at least half an hour, and so long that the next stage fits in with every repetition; short enough that a Lockstep
- * that is gone for good locks nobody out for a day. A member that can't be reached is no conflict by itself, since another installation
- * needs every member too; one that says that somebody else has it is.
+ * Manages a run's lock files on its members. The locks are acquired before the run changes anything, renewed before
+ * they could expire, and released when it ends. The TTL is at least 30 minutes and covers the next stage with all its
+ * retries, but is capped so that a dead installation does not block others for long.
+ *
+ * An unreachable member is not a conflict by itself, because another installation would need every member too. A member
+ * that reports another owner is a conflict.
  */
 import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import type { HolderTraces, TakenOver, TraceCode } from '../../domain/plan/take-over.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import {
-  DROP_MARKER,
-  dropMarkerText,
+  RELEASE_LOCK_KIND,
+  buildReleaseLockScript,
   type GuardedStep,
-  guardText,
-  LONGEST_MARKER_S,
-  READ_TRACES,
-  readTracesText,
-  TAKE_MARKER,
-  takeMarkerText,
+  buildLockGuardScript,
+  MAX_LOCK_TTL_S,
+  READ_LEFTOVERS_KIND,
+  buildReadLeftoversScript,
+  ACQUIRE_LOCK_KIND,
+  buildAcquireLockScript,
 } from '../../lxd/shell/lease.ts';
-import { PRUNE_BACKUPS, pruneBackupsText } from '../../lxd/shell/prune.ts';
+import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../lxd/step-result.ts';
 import type { Clock, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
 
-export interface Renewal {
+export interface LeaseRenewal {
   readonly cluster: ClusterConfig;
-  /** Without those that are given up. */
+  /** The members to lock, not including an excluded dead member. */
   readonly members: readonly MemberName[];
   readonly run: RunId;
-  /** Who asked for the run. */
+  /** The requester of the run. */
   readonly by: string;
-  /** How long what comes next may take at most, in ms. */
+  /** The maximum duration of the upcoming work, in ms. */
   readonly needMs: number;
 }
 
-interface Claim extends Renewal {
-  /** Whether that run of this installation is known to have ended, so that what it left gives way. */
-  readonly isOver: (run: string) => Promise<RunId | null>;
-  /** Other installations' runs that a person decided to take over from. */
-  readonly outranks?: readonly TakenOver[];
-  /** Left beside the marker, for whoever may have to take over from this run. */
+interface LeaseClaim extends LeaseRenewal {
+  /**
+   * Returns the ID if this installation's run is known to have ended, in which case its leftover lock can be replaced.
+   * Otherwise returns null.
+   */
+  readonly findEndedRun: (run: string) => Promise<RunId | null>;
+  /** Runs of other installations whose locks an operator decided to preempt. */
+  readonly outranks?: readonly PreemptedRun[];
+  /** Saved next to the lock file, for an installation that may have to take over from this run. */
   readonly plan?: Pick<Plan, 'strategy' | 'healingS'>;
 }
 
-export interface Held {
+export interface LeaseHeld {
   readonly kind: 'held';
-  /** The earliest deadline, ms on Lockstep's clock. */
+  /** The earliest expiry among the locks, in ms on Lockstep's clock. */
   readonly until: number;
-  /** Markers that were taken over from somebody whose deadline had passed, or who was outranked. */
+  /** Members on which an expired or preempted lock of another run was replaced. */
   readonly takenOver: readonly MemberName[];
-  /** Members that did not answer. */
+  /** Members that did not respond. */
   readonly silent: readonly MemberName[];
 }
 
-export interface Refused {
+export interface LeaseRefused {
   readonly kind: 'refused';
-  /** The other installation, its run and its deadline, or what else keeps the marker out. */
-  readonly reasons: readonly RunSays[];
+  /** Why the lock could not be acquired, such as the owning installation with its run and expiry time. */
+  readonly reasons: readonly RunEvent[];
 }
 
-export interface Lost {
+export interface LeaseLost {
   readonly kind: 'lost';
-  readonly reasons: readonly RunSays[];
+  readonly reasons: readonly RunEvent[];
 }
 
-export interface Markers {
-  take(claim: Claim): Promise<Held | Refused>;
-  /** Extends the run's own unexpired markers and never places one. `refused`: a marker could not be written, but none is known to be lost. */
-  renew(renewal: Renewal): Promise<Held | Refused | Lost>;
-  /** What goes before the text of a step that changes that member: nothing of it runs unless the member is still the run's. */
-  guard(member: MemberName, run: RunId, step: GuardedStep): string;
-  /** What members that are held tell of it; one that does not answer tells nothing. */
-  traces(cluster: ClusterConfig): Promise<readonly HolderTraces[]>;
-  /** Removes the backups of those runs; the members on which that is not known to have happened. */
-  prune(cluster: ClusterConfig, members: readonly MemberName[], runs: readonly RunId[]): Promise<readonly MemberName[]>;
-  /** The members on which it could not be taken away. */
-  drop(cluster: ClusterConfig, members: readonly MemberName[], run: RunId): Promise<readonly MemberName[]>;
+export interface LeaseClient {
+  acquire(claim: LeaseClaim): Promise<LeaseHeld | LeaseRefused>;
+  /**
+   * Extends the run's own unexpired locks and never creates one. `refused` means that a lock file could not be written,
+   * but no lock is known to be lost.
+   */
+  renew(renewal: LeaseRenewal): Promise<LeaseHeld | LeaseRefused | LeaseLost>;
+  /**
+   * Builds the shell prefix for a step that changes a member. It stops the script unless the run still holds that
+   * member's lock.
+   */
+  buildGuardPrefix(member: MemberName, run: RunId, step: GuardedStep): string;
+  /** Reads what each locked member reports about the run that holds its lock. Unresponsive members are omitted. */
+  readArtifacts(cluster: ClusterConfig): Promise<readonly LockOwnerArtifacts[]>;
+  /** Removes the backups of the given runs. Returns the members on which the removal was not confirmed. */
+  pruneBackups(
+    cluster: ClusterConfig,
+    members: readonly MemberName[],
+    runs: readonly RunId[],
+  ): Promise<readonly MemberName[]>;
+  /** Removes the run's lock files. Returns the members on which the removal failed. */
+  release(cluster: ClusterConfig, members: readonly MemberName[], run: RunId): Promise<readonly MemberName[]>;
 }
 
-export interface MarkersParts {
+export interface LeaseClientDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly installation: string;
 }
 
-const LEAST_LIFE_S = 1_800;
-const TEXT_MS = 20_000;
-const TRIES = 3;
-const PAUSE_MS = 1_000;
+const MIN_TTL_S = 1_800;
+const SCRIPT_TIMEOUT_MS = 20_000;
+const MAX_ATTEMPTS = 3;
+const RETRY_DELAY_MS = 1_000;
 
-type Answer =
+type MemberLockResult =
   | { readonly kind: 'held'; readonly member: MemberName; readonly until: number; readonly how: string }
-  | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunSays; readonly ended: RunId | null }
+  | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunEvent; readonly ended: RunId | null }
   | { readonly kind: 'silent' | 'gone'; readonly member: MemberName };
 
-interface Mode {
+interface LockMode {
   readonly replaces: RunId | null;
   readonly renewOnly: boolean;
 }
 
-export function createMarkers(parts: MarkersParts): Markers {
-  const { transport, clock, timers, installation } = parts;
+export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
+  const { transport, clock, timers, installation } = deps;
 
-  /** Null when nothing is known of it; both texts can be sent again. */
-  async function send(cluster: ClusterConfig, member: Member, kind: string, text: string): Promise<StepResult | null> {
+  /** Runs an idempotent script on a member, with retries. Returns null if there is no result. */
+  async function send(
+    cluster: ClusterConfig,
+    member: Member,
+    kind: string,
+    script: string,
+  ): Promise<StepResult | null> {
     const target = { cluster: cluster.name, member, ssh: cluster.ssh };
     for (let tries = 1; ; tries += 1) {
-      const outcome = await transport.exec(target, { text, timeoutMs: TEXT_MS + cluster.ssh.timeoutMs });
+      const outcome = await transport.exec(target, {
+        text: script,
+        timeoutMs: SCRIPT_TIMEOUT_MS + cluster.ssh.timeoutMs,
+      });
       const result = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
       if (result?.kind === 'said') return result;
-      const mayHelp = outcome.kind === 'lost' || outcome.kind === 'exited' || outcome.kind === 'signalled';
-      if (!mayHelp || tries >= TRIES) return result;
-      await timers.sleep(PAUSE_MS);
+      const isRetriable = outcome.kind === 'lost' || outcome.kind === 'exited' || outcome.kind === 'signalled';
+      if (!isRetriable || tries >= MAX_ATTEMPTS) return result;
+      await timers.sleep(RETRY_DELAY_MS);
     }
   }
 
-  async function takeOn(claim: Claim, member: Member, { replaces, renewOnly }: Mode): Promise<Answer> {
-    const lifeS = Math.min(LONGEST_MARKER_S, Math.max(LEAST_LIFE_S, Math.ceil((2 * claim.needMs) / 1000)));
+  async function lockMember(
+    claim: LeaseClaim,
+    member: Member,
+    { replaces, renewOnly }: LockMode,
+  ): Promise<MemberLockResult> {
+    const lifeS = Math.min(MAX_LOCK_TTL_S, Math.max(MIN_TTL_S, Math.ceil((2 * claim.needMs) / 1000)));
     const { run, by, outranks = [], plan } = claim;
     const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
-    const text = takeMarkerText({ installation, run, by, lifeS, replaces, renewOnly, outranks, ...planned });
-    const said = await send(claim.cluster, member, TAKE_MARKER, text);
+    const script = buildAcquireLockScript({
+      installation,
+      run,
+      by,
+      ttlS: lifeS,
+      replaces,
+      renewOnly,
+      outranks,
+      ...planned,
+    });
+    const reply = await send(claim.cluster, member, ACQUIRE_LOCK_KIND, script);
     const { name } = member;
-    if (said?.kind !== 'said') return { kind: 'silent', member: name };
-    const { values } = said;
+    if (reply?.kind !== 'said') return { kind: 'silent', member: name };
+    const { values } = reply;
     const leftMs = (Number(values['until']) - Number(values['now'])) * 1000;
     const until = clock.nowMs() + leftMs;
-    if (said.status === 'done') {
+    if (reply.status === 'done') {
       return Number.isFinite(until)
         ? { kind: 'held', member: name, until, how: values['how'] ?? '' }
         : { kind: 'silent', member: name };
     }
-    if (said.status === 'refused' && values['reason'] === 'marker-gone') return { kind: 'gone', member: name };
-    if (said.status === 'foreign' && values['reason'] === 'held') {
+    if (reply.status === 'refused' && values['reason'] === 'marker-gone') return { kind: 'gone', member: name };
+    if (reply.status === 'foreign' && values['reason'] === 'held') {
       const isOurs = values['installation'] === installation;
-      const ended = isOurs && replaces === null ? await claim.isOver(values['run'] ?? '') : null;
-      return { kind: 'other', member: name, reason: holderOf(name, values, until), ended };
+      const ended = isOurs && replaces === null ? await claim.findEndedRun(values['run'] ?? '') : null;
+      return { kind: 'other', member: name, reason: toLockOwnerEvent(name, values, until), ended };
     }
-    if (said.status === 'foreign')
+    if (reply.status === 'foreign')
       return { kind: 'other', member: name, reason: { code: 'no-marker', member: name }, ended: null };
-    const why = values['reason'] ?? said.status;
+    const why = values['reason'] ?? reply.status;
     return { kind: 'other', member: name, reason: { code: 'not-marked', member: name, why }, ended: null };
   }
 
-  async function takeOrReplace(claim: Claim, member: Member): Promise<Answer> {
-    const answer = await takeOn(claim, member, { replaces: null, renewOnly: false });
-    if (answer.kind !== 'other' || answer.ended === null) return answer;
-    return takeOn(claim, member, { replaces: answer.ended, renewOnly: false });
+  async function lockOrReplace(claim: LeaseClaim, member: Member): Promise<MemberLockResult> {
+    const lockResult = await lockMember(claim, member, { replaces: null, renewOnly: false });
+    if (lockResult.kind !== 'other' || lockResult.ended === null) return lockResult;
+    return lockMember(claim, member, { replaces: lockResult.ended, renewOnly: false });
   }
 
-  /** Those on which it is not known to have succeeded. */
+  /** Runs the script on all given members and returns those on which success was not confirmed. */
   async function sendToAll(
     cluster: ClusterConfig,
     members: readonly MemberName[],
     kind: string,
-    text: string,
+    script: string,
   ): Promise<readonly MemberName[]> {
-    const left = await Promise.all(
-      chosen(cluster, members).map(async (member) => {
-        const said = await send(cluster, member, kind, text);
-        const isDone = said?.kind === 'said' && (said.status === 'done' || said.status === 'already');
+    const unconfirmed = await Promise.all(
+      selectMembers(cluster, members).map(async (member) => {
+        const reply = await send(cluster, member, kind, script);
+        const isDone = reply?.kind === 'said' && (reply.status === 'done' || reply.status === 'already');
         return isDone ? [] : [member.name];
       }),
     );
-    return left.flat();
+    return unconfirmed.flat();
   }
 
   return {
-    prune: (cluster, members, runs) => sendToAll(cluster, members, PRUNE_BACKUPS, pruneBackupsText(runs)),
-    async take(claim) {
-      const answers = await Promise.all(chosen(claim.cluster, claim.members).map((one) => takeOrReplace(claim, one)));
-      return combine(answers);
+    pruneBackups: (cluster, members, runs) =>
+      sendToAll(cluster, members, PRUNE_BACKUPS_KIND, buildPruneBackupsScript(runs)),
+    async acquire(claim) {
+      const lockResults = await Promise.all(
+        selectMembers(claim.cluster, claim.members).map((one) => lockOrReplace(claim, one)),
+      );
+      return combineLockResults(lockResults);
     },
     async renew(renewal) {
-      const claim = { ...renewal, isOver: () => Promise.resolve(null) };
-      const members = chosen(claim.cluster, claim.members);
-      const answers = await Promise.all(members.map((one) => takeOn(claim, one, { replaces: null, renewOnly: true })));
-      const gone = answers.filter(({ kind }) => kind === 'gone').map(({ member }) => member);
-      const foreign = answers.flatMap((one) =>
+      const claim = { ...renewal, findEndedRun: () => Promise.resolve(null) };
+      const members = selectMembers(claim.cluster, claim.members);
+      const lockResults = await Promise.all(
+        members.map((one) => lockMember(claim, one, { replaces: null, renewOnly: true })),
+      );
+      const gone = lockResults.filter(({ kind }) => kind === 'gone').map(({ member }) => member);
+      const foreign = lockResults.flatMap((one) =>
         one.kind === 'other' && one.reason.code !== 'not-marked' ? [one.reason] : [],
       );
       const reasons = gone.length === 0 ? foreign : [...foreign, { code: 'marker-gone', members: gone } as const];
-      return reasons.length > 0 ? { kind: 'lost', reasons } : combine(answers);
+      return reasons.length > 0 ? { kind: 'lost', reasons } : combineLockResults(lockResults);
     },
-    guard: (_member, run, step) => guardText({ installation, run }, step),
-    async traces(cluster) {
-      const told = await Promise.all(
+    buildGuardPrefix: (_member, run, step) => buildLockGuardScript({ installation, run }, step),
+    async readArtifacts(cluster) {
+      const reports = await Promise.all(
         cluster.members.map(async (member) => {
-          const said = await send(cluster, member, READ_TRACES, readTracesText());
-          return said?.kind === 'said' && said.status === 'done'
-            ? [tracesOf(member.name, said.values, clock.nowMs())]
+          const reply = await send(cluster, member, READ_LEFTOVERS_KIND, buildReadLeftoversScript());
+          return reply?.kind === 'said' && reply.status === 'done'
+            ? [parseArtifacts(member.name, reply.values, clock.nowMs())]
             : [];
         }),
       );
-      return told.flat();
+      return reports.flat();
     },
-    drop: (cluster, members, run) => sendToAll(cluster, members, DROP_MARKER, dropMarkerText({ installation, run })),
+    release: (cluster, members, run) =>
+      sendToAll(cluster, members, RELEASE_LOCK_KIND, buildReleaseLockScript({ installation, run })),
   };
 }
 
-function combine(answers: readonly Answer[]): Held | Refused {
-  const others = answers.filter((one) => one.kind === 'other');
+function combineLockResults(lockResults: readonly MemberLockResult[]): LeaseHeld | LeaseRefused {
+  const others = lockResults.filter((one) => one.kind === 'other');
   if (others.length > 0) return { kind: 'refused', reasons: others.map(({ reason }) => reason) };
-  const held = answers.filter((one) => one.kind === 'held');
+  const held = lockResults.filter((one) => one.kind === 'held');
   return {
     kind: 'held',
     until: Math.min(...held.map(({ until }) => until), Number.MAX_SAFE_INTEGER),
     takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
-    silent: answers.filter(({ kind }) => kind !== 'held').map(({ member }) => member),
+    silent: lockResults.filter(({ kind }) => kind !== 'held').map(({ member }) => member),
   };
 }
 
-function chosen({ members }: ClusterConfig, names: readonly MemberName[]): readonly Member[] {
+function selectMembers({ members }: ClusterConfig, names: readonly MemberName[]): readonly Member[] {
   return members.filter(({ name }) => names.includes(name));
 }
 
-const PATCHES: Readonly<Record<string, TraceCode>> = { unread: 'patch-unread', taken: 'patch-taken' };
+const PATCH_ARTIFACTS: Readonly<Record<string, ArtifactCode>> = { unread: 'patch-unread', taken: 'patch-taken' };
 
-function tracesOf(member: MemberName, values: Readonly<Record<string, string>>, now: number): HolderTraces {
+function parseArtifacts(member: MemberName, values: Readonly<Record<string, string>>, now: number): LockOwnerArtifacts {
   const { since, planned = 'unknown', healing, backup, patch = '', hold } = values;
   const agoMs = (Number(values['now']) - Number(since)) * 1000;
-  const file = PATCHES[patch];
+  const file = PATCH_ARTIFACTS[patch];
   return {
     member,
     since: Number.isFinite(agoMs) ? now - agoMs : null,
@@ -237,8 +279,8 @@ function tracesOf(member: MemberName, values: Readonly<Record<string, string>>, 
   };
 }
 
-/** Values are one word each, checked by the text that said them and clipped by the parser. */
-function holderOf(member: MemberName, values: Readonly<Record<string, string>>, until: number): RunSays {
+/** Each value is a single token that the script has validated and the parser has truncated. */
+function toLockOwnerEvent(member: MemberName, values: Readonly<Record<string, string>>, until: number): RunEvent {
   const { installation = null, run = null, by = null } = values;
   return { code: 'held-by', member, installation, run, by, until: Number.isFinite(until) ? until : null };
 }

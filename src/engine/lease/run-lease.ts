@@ -1,140 +1,164 @@
 /**
- * A run's lease: a marker on every member that keeps other installations out. Only the admission check acquires and grants one. A run
- * in progress can extend its lease but never take it back, so no step is sent after a loss without another admission.
+ * A run's lease consists of a lock file on every member, which keeps other Lockstep installations out. Only the
+ * admission check acquires and grants a lease. A run in progress can extend its lease but never reacquire it, so after
+ * a loss no step is sent without another admission.
  *
- * The lease is released before the run's end is recorded, so that a crash in between repeats the end. A pause keeps it until its deadline.
+ * The lease is released before the run's outcome is recorded, so a crash in between only repeats the completion. A
+ * paused run keeps its lease until it expires.
  */
 import { requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { leaseKey } from '../../domain/run/admission.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
-import type { Held, Lost, Refused, Renewal } from './client.ts';
-import { execLimitMs } from '../send.ts';
+import type { LeaseHeld, LeaseLost, LeaseRefused, LeaseRenewal } from './client.ts';
+import { computeExecTimeoutMs } from '../send.ts';
 
-/** Every attempt of the longest step, and the checks in between. */
+/** A stage's lease covers every attempt of its longest step, plus a margin for the checks in between. */
 const ATTEMPTS = 3;
-const SLACK_MS = 60_000;
-/** For the verification and the steps that follow it. */
-export const VERIFY_NEED_MS = 600_000;
-/** For the admission check. */
-const ADMISSION_NEED_MS = 300_000;
+const MARGIN_MS = 60_000;
+/** Lease duration needed for the verification and the steps that follow it. */
+export const VERIFY_LEASE_MS = 600_000;
+/** Lease duration needed for the admission check. */
+const ADMISSION_LEASE_MS = 300_000;
 
-/** How long the lease must last for the stage, in ms. */
-export function needOf(context: RunContext, { steps }: PlanStage): number {
-  return ATTEMPTS * Math.max(...steps.map((step) => execLimitMs(context, step))) + SLACK_MS;
+/** Returns the lease duration that the stage needs, in ms. */
+export function computeStageLeaseMs(context: RunContext, { steps }: PlanStage): number {
+  return ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step))) + MARGIN_MS;
 }
 
-/** False before the admission, after a release, and once the deadline has passed, as it can while the process is suspended. */
+/** False before admission, after release, and after expiry, which can happen while the process is suspended. */
 export function hasLease({ lease, deps }: RunContext): boolean {
   return lease.until > deps.clock.nowMs();
 }
 
-/** Places the markers. They permit no step until `grantLease`. If any member refuses, none is left. */
-export async function acquireLease(context: RunContext, run: Run): Promise<Held | Refused> {
+/**
+ * Creates the lock files. Steps cannot be sent until `grantLease` is called. If any member refuses, all locks are
+ * released again.
+ */
+export async function acquireLease(context: RunContext, run: Run): Promise<LeaseHeld | LeaseRefused> {
   const { deps, journal } = context;
-  // A take-over is approved for the first start alone.
+  // A takeover is approved only for the run's first start.
   const outranks = run.state === 'approved' ? (run.plan.takesOver ?? []) : [];
-  const claim = { ...claimOf(context, run, ADMISSION_NEED_MS), outranks, plan: run.plan };
-  const answer = await deps.markers.take({ ...claim, isOver: (id) => findEnded(context, id) });
-  if (answer.kind === 'refused') {
-    return { kind: 'refused', reasons: [...answer.reasons, ...(await releaseLease(context, run))] };
+  const claim = { ...buildRenewal(context, run, ADMISSION_LEASE_MS), outranks, plan: run.plan };
+  const result = await deps.leaseClient.acquire({ ...claim, findEndedRun: (id) => findEndedRunId(context, id) });
+  if (result.kind === 'refused') {
+    return { kind: 'refused', reasons: [...result.reasons, ...(await releaseLease(context, run))] };
   }
-  if (answer.takenOver.length > 0) {
-    const says: RunSays = { code: 'taken-over', members: answer.takenOver, wasApproved: outranks.length > 0 };
-    await journal.note([journal.entry('note', says)]);
+  if (result.takenOver.length > 0) {
+    const event: RunEvent = { code: 'taken-over', members: result.takenOver, wasApproved: outranks.length > 0 };
+    await journal.note([journal.entry('note', event)]);
   }
   await deps.failpoints.hit('after-marker');
-  return answer;
+  return result;
 }
 
-/** From here on steps may be sent, until `until`. */
+/** Allows steps to be sent until the time `until`. */
 export async function grantLease({ deps, lease, id }: RunContext, until: number): Promise<void> {
   lease.lastUntil = until;
   await deps.store.setMeta(leaseKey(id), String(until));
   lease.until = until;
 }
 
-/** Records that the lease is lost, whatever markers the members have now or get later. */
+/** Records that the lease is lost, regardless of which lock files exist on the members now or later. */
 export async function revokeLease(store: Store, run: RunId): Promise<void> {
   await store.setMeta(leaseKey(run), '0');
 }
 
-/** Asks the members whether the lease of the last admission is unbroken, and renews the markers if so. Never places one. */
+/**
+ * Checks with the members that the lease from the last admission is intact, and renews the locks if so. Never creates a
+ * lock.
+ */
 export async function confirmLease(
   context: RunContext,
   run: Run,
-  needMs: number = ADMISSION_NEED_MS,
-): Promise<Held | Refused | Lost> {
-  const { store, clock, markers } = context.deps;
+  needMs: number = ADMISSION_LEASE_MS,
+): Promise<LeaseHeld | LeaseRefused | LeaseLost> {
+  const { store, clock, leaseClient } = context.deps;
   const recorded = Number(await store.getMeta(leaseKey(run.id)));
-  if (!Number.isFinite(recorded) || recorded <= 0) return lose(context, run, [{ code: 'lease-lost' }]);
-  if (recorded <= clock.nowMs()) return lose(context, run, [{ code: 'lease-expired', until: recorded }]);
-  const answer = await markers.renew(claimOf(context, run, needMs));
-  if (answer.kind === 'lost') {
-    const lost = await lose(context, run, answer.reasons);
-    // Markers that remain on other members must not keep out the new holder.
+  if (!Number.isFinite(recorded) || recorded <= 0) return markLeaseLost(context, run, [{ code: 'lease-lost' }]);
+  if (recorded <= clock.nowMs()) return markLeaseLost(context, run, [{ code: 'lease-expired', until: recorded }]);
+  const result = await leaseClient.renew(buildRenewal(context, run, needMs));
+  if (result.kind === 'lost') {
+    const lost = await markLeaseLost(context, run, result.reasons);
+    // Release the locks on the other members, so that they do not block the new owner.
     return { ...lost, reasons: [...lost.reasons, ...(await releaseLease(context, run))] };
   }
-  // The marker of a member that did not answer still has its old deadline.
-  return answer.kind === 'held' && answer.silent.length > 0 ? { ...answer, until: recorded } : answer;
+  // The lock on an unresponsive member still has its previous expiry time.
+  return result.kind === 'held' && result.silent.length > 0 ? { ...result, until: recorded } : result;
 }
 
-async function lose({ deps, lease }: RunContext, run: Run, reasons: readonly RunSays[]): Promise<Lost> {
+async function markLeaseLost({ deps, lease }: RunContext, run: Run, reasons: readonly RunEvent[]): Promise<LeaseLost> {
   lease.until = 0;
   await revokeLease(deps.store, run.id);
   return { kind: 'lost', reasons };
 }
 
-/** Makes the lease last `needMs` longer, asking the members only if it would not. Null on success. */
-export async function extendLease(context: RunContext, run: Run, needMs: number): Promise<Refused | Lost | null> {
+/**
+ * Ensures that the lease lasts at least another `needMs`, and contacts the members only if it would not. Returns null
+ * on success.
+ */
+export async function extendLease(
+  context: RunContext,
+  run: Run,
+  needMs: number,
+): Promise<LeaseRefused | LeaseLost | null> {
   if (context.lease.until - context.deps.clock.nowMs() > needMs) return null;
   return renewLease(context, run, needMs);
 }
 
-/** The same, but always asks the members: another installation may have taken over, finished and left in the meantime. */
+/**
+ * Like `extendLease`, but always contacts the members. Another installation may have taken over, finished and released
+ * its locks in the meantime.
+ */
 export async function renewLease(
   context: RunContext,
   run: Run,
-  needMs: number = ADMISSION_NEED_MS,
-): Promise<Refused | Lost | null> {
-  if (context.lease.until === 0) return lose(context, run, [{ code: 'lease-lost' }]);
-  const answer = await confirmLease(context, run, needMs);
-  if (answer.kind !== 'held') return answer;
-  await grantLease(context, answer.until);
+  needMs: number = ADMISSION_LEASE_MS,
+): Promise<LeaseRefused | LeaseLost | null> {
+  if (context.lease.until === 0) return markLeaseLost(context, run, [{ code: 'lease-lost' }]);
+  const result = await confirmLease(context, run, needMs);
+  if (result.kind !== 'held') return result;
+  await grantLease(context, result.until);
   return null;
 }
 
-/** Returns what could not be removed. */
-export async function releaseLease(context: RunContext, run: Run): Promise<readonly RunSays[]> {
+/** Releases the locks and returns a warning for any that could not be removed. */
+export async function releaseLease(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   context.lease.until = 0;
-  const members = await context.deps.markers.drop(context.cluster, membersOf(context, run), run.id);
+  const members = await context.deps.leaseClient.release(context.cluster, listLockedMembers(context, run), run.id);
   return members.length === 0 ? [] : [{ code: 'marker-left', run: run.id, members }];
 }
 
 /** Keeps the lease if a concurrent caller has already started the run. */
-export async function releaseUnlessRunning(context: RunContext, run: Run): Promise<readonly RunSays[]> {
+export async function releaseUnlessRunning(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   return (await context.journal.read()).state === 'running' ? [] : releaseLease(context, run);
 }
 
-/** For the card of a paused run. */
-export async function describeLease({ deps, id }: RunContext): Promise<readonly RunSays[]> {
+/** Returns the note on a paused run's card that says until when other installations are locked out. */
+export async function readLeaseNotice({ deps, id }: RunContext): Promise<readonly RunEvent[]> {
   const until = Number(await deps.store.getMeta(leaseKey(id)));
   return until > deps.clock.nowMs() ? [{ code: 'others-kept-out', until }] : [];
 }
 
-function claimOf(context: RunContext, run: Run, needMs: number): Renewal {
-  return { cluster: context.cluster, members: membersOf(context, run), run: run.id, by: run.requestedBy, needMs };
+function buildRenewal(context: RunContext, run: Run, needMs: number): LeaseRenewal {
+  return {
+    cluster: context.cluster,
+    members: listLockedMembers(context, run),
+    run: run.id,
+    by: run.requestedBy,
+    needMs,
+  };
 }
 
-function membersOf({ cluster }: RunContext, run: Run): readonly MemberName[] {
+function listLockedMembers({ cluster }: RunContext, run: Run): readonly MemberName[] {
   return cluster.members.map(({ name }) => name).filter((name) => name !== run.plan.givenUp?.member);
 }
 
-async function findEnded({ deps }: RunContext, text: string): Promise<RunId | null> {
+async function findEndedRunId({ deps }: RunContext, text: string): Promise<RunId | null> {
   const id = requireRunId(text);
-  const known = await deps.store.findRun(id);
-  return known !== null && isEnded(known.state) ? id : null;
+  const stored = await deps.store.findRun(id);
+  return stored !== null && isEnded(stored.state) ? id : null;
 }

@@ -1,6 +1,6 @@
 /**
- * The release table and the log patterns as values. Owns decoding of the two JSON files beside it and nothing else; each file
- * names its own source. Domain code gets these values handed in and never imports this module.
+ * Decodes the two JSON files in this folder: the LXD release table and the log patterns. Each file names its own
+ * source. Domain code receives these values as arguments and never imports this module.
  */
 import type { Release, ReleaseTable } from '../../domain/observation/release.ts';
 import patternData from './log-patterns.json' with { type: 'json' };
@@ -10,12 +10,15 @@ export interface LogPattern {
   readonly id: string;
   readonly pattern: RegExp;
   readonly severity: string;
-  /** What a line of this kind means, one sentence. */
+  /** One sentence that explains what a matching log line means. */
   readonly meaning: string;
 }
 
-/** A build whose label is that of another release: its count is not the label's. */
-export interface MislabelledBuild {
+/**
+ * An LXD build that carries the version label of another release, so its API extension count differs from that
+ * release's.
+ */
+export interface MislabeledBuild {
   readonly label: string;
   readonly extensions: number;
   readonly schema: number;
@@ -23,7 +26,7 @@ export interface MislabelledBuild {
 
 const LISTS: Readonly<Record<string, string>> = releaseData.lists;
 
-/** `0-3 7 9-10` → the names at those places. */
+/** Expands index ranges such as `0-3 7 9-10` into the API extension names at those indexes. */
 function expandList(ranges: string): readonly string[] {
   return ranges.split(' ').flatMap((range) => {
     const [from = '', to = from] = range.split('-');
@@ -33,9 +36,9 @@ function expandList(ranges: string): readonly string[] {
 
 const listCache = new Map<string, readonly string[]>();
 
-function listNamed(name: string): readonly string[] {
-  const known = listCache.get(name);
-  if (known !== undefined) return known;
+function getExtensionList(name: string): readonly string[] {
+  const cached = listCache.get(name);
+  if (cached !== undefined) return cached;
   const ranges = LISTS[name];
   const list = ranges === undefined ? [] : expandList(ranges);
   listCache.set(name, list);
@@ -58,11 +61,11 @@ export const releaseTable: ReleaseTable = {
   releases: releaseData.releases.map(toRelease),
   extensionNames(version: string): readonly string[] {
     const entry = releaseData.releases.find((release) => release.version === version);
-    return entry === undefined ? [] : listNamed(entry.list).slice(0, entry.extensions);
+    return entry === undefined ? [] : getExtensionList(entry.list).slice(0, entry.extensions);
   },
 };
 
-export const mislabelledBuilds: readonly MislabelledBuild[] = releaseData.mislabelled;
+export const mislabeledBuilds: readonly MislabeledBuild[] = releaseData.mislabelled;
 
 export const logPatterns: readonly LogPattern[] = patternData.patterns.map((entry) => ({
   id: entry.id,

@@ -1,16 +1,22 @@
-/** Answers of the daemon's API: readiness, `/1.0`, the cluster's members. Each with its envelope (curl) or bare (`lxc query`). */
-import type { ApiFacts, ClusterListEntry, ReadyAnswer } from '../../domain/observation/observation.ts';
+/**
+ * Parses the LXD API responses in a probe's output: readiness, `/1.0` and the cluster member list. A response comes
+ * either in LXD's JSON envelope (from curl) or without it (from `lxc query`).
+ */
+import type { ApiFacts, ClusterListEntry, ReadinessStatus } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
-import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
+import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
-import { UNREAD } from '../../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
 
-const MOST_EXTENSIONS = 5000;
-const MOST_MEMBERS = 2000;
+const MAX_EXTENSIONS = 5000;
+const MAX_MEMBERS = 2000;
 
-/** Of `NAME CODE` lines, one per request that was made. No line: nothing was asked. */
-export function parseReady(parts: Parts): ReadyAnswer {
+/**
+ * Reads readiness from the `http` part, which has one `NAME STATUS_CODE` line per request. If that part is absent, the
+ * API was not queried.
+ */
+export function parseReady(parts: ProbeParts): ReadinessStatus {
   const part = parts.get('http');
   if (part === undefined) return 'not-asked';
   const code = splitLines(decodeText(part.bytes))
@@ -20,56 +26,56 @@ export function parseReady(parts: Parts): ReadyAnswer {
   return code === '503' ? 'not-ready' : 'no-answer';
 }
 
-/** What was not answered: curl's exit code says whether the daemon let it wait. */
-function answerOf(parts: Parts, name: string): Parsed<string> {
-  if (parts.has(name) || parts.get('http')?.code !== 28) return textOf(parts, name);
-  return err(failedPart(name, 'timed-out', UNREAD.daemonSilent()));
+/** Returns the body of the named response. A missing response is reported as a timeout if curl exited with 28. */
+function getResponseBody(parts: ProbeParts, name: string): Parsed<string> {
+  if (parts.has(name) || parts.get('http')?.code !== 28) return getPartText(parts, name);
+  return err(failedPart(name, 'timed-out', PROBE_READ_ERRORS.daemonTimeout()));
 }
 
-function metadataOf(text: string): unknown {
-  const answer = parseJson(text);
-  return isRecord(answer) && 'metadata' in answer ? answer['metadata'] : answer;
+function parseMetadata(text: string): unknown {
+  const response = parseJson(text);
+  return isRecord(response) && 'metadata' in response ? response['metadata'] : response;
 }
 
-function stringIn(record: unknown, key: string): string | null {
+function getString(record: unknown, key: string): string | null {
   const value = isRecord(record) ? record[key] : undefined;
   return typeof value === 'string' && value !== '' ? clipText(value) : null;
 }
 
-export function parseApi(parts: Parts): Parsed<ApiFacts> {
-  const text = answerOf(parts, 'api');
+export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
+  const text = getResponseBody(parts, 'api');
   if (!text.ok) return text;
-  const server = metadataOf(text.value);
+  const server = parseMetadata(text.value);
   const extensions = isRecord(server) ? server['api_extensions'] : undefined;
-  if (!isRecord(server) || !Array.isArray(extensions) || extensions.length > MOST_EXTENSIONS)
+  if (!isRecord(server) || !Array.isArray(extensions) || extensions.length > MAX_EXTENSIONS)
     return unparsable('api', text.value);
   if (!extensions.every((name) => typeof name === 'string')) return unparsable('api', text.value);
   const environment = server['environment'];
   const clustered = isRecord(environment) ? environment['server_clustered'] : undefined;
   return ok({
-    version: stringIn(environment, 'server_version'),
+    version: getString(environment, 'server_version'),
     extensions,
-    serverName: stringIn(environment, 'server_name'),
+    serverName: getString(environment, 'server_name'),
     clustered: typeof clustered === 'boolean' ? clustered : null,
-    clusterAddress: stringIn(server['config'], 'cluster.https_address'),
+    clusterAddress: getString(server['config'], 'cluster.https_address'),
   });
 }
 
-function entryOf(value: unknown): ClusterListEntry | null {
-  const name = stringIn(value, 'server_name');
-  const status = stringIn(value, 'status');
+function toClusterListEntry(value: unknown): ClusterListEntry | null {
+  const name = getString(value, 'server_name');
+  const status = getString(value, 'status');
   if (name === null || status === null) return null;
   const roles = isRecord(value) ? value['roles'] : undefined;
-  const leads = Array.isArray(roles) && roles.includes('database-leader');
-  const message = stringIn(value, 'message') ?? '';
-  return { name, url: stringIn(value, 'url'), status, message, ...(leads ? { isLeader: true } : {}) };
+  const isLeaderRole = Array.isArray(roles) && roles.includes('database-leader');
+  const message = getString(value, 'message') ?? '';
+  return { name, url: getString(value, 'url'), status, message, ...(isLeaderRole ? { isLeader: true } : {}) };
 }
 
-export function parseClusterList(parts: Parts): Parsed<readonly ClusterListEntry[]> {
-  const text = answerOf(parts, 'members');
+export function parseClusterList(parts: ProbeParts): Parsed<readonly ClusterListEntry[]> {
+  const text = getResponseBody(parts, 'members');
   if (!text.ok) return text;
-  const list = metadataOf(text.value);
-  if (!Array.isArray(list) || list.length > MOST_MEMBERS) return unparsable('members', text.value);
-  const entries = list.map(entryOf).filter((entry) => entry !== null);
+  const list = parseMetadata(text.value);
+  if (!Array.isArray(list) || list.length > MAX_MEMBERS) return unparsable('members', text.value);
+  const entries = list.map(toClusterListEntry).filter((entry) => entry !== null);
   return entries.length === list.length ? ok(entries) : unparsable('members', text.value);
 }

@@ -1,33 +1,37 @@
 /**
- * Which instances LXD will start by itself, from the live database or the copy on disk. The statement always gives one row of empty
- * cells, so that none to start and nothing read are told apart.
+ * Parses the list of instances that LXD will start automatically, read from the live database or from the copy on disk.
+ * The query always returns one row of empty cells, which distinguishes "no instances to start" from "nothing was read".
  */
 import type { AutostartFacts } from '../../domain/observation/observation.ts';
-import { MOST_AUTOSTART } from '../probe/autostart.ts';
+import { MAX_AUTOSTART_INSTANCES } from '../probe/autostart.ts';
 import { clipText, decodeText } from './bytes.ts';
-import type { Parts } from './part.ts';
-import { parseCsv, parseSqlBoxes, parseSqlJson, type Table } from './tables.ts';
+import type { ProbeParts } from './part.ts';
+import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
 
 const COLUMNS = 'member,project,name';
 
-function tableOf(parts: Parts): Table | null {
+function findAutostartTable(parts: ProbeParts): ResultTable | null {
   const json = parts.get('autostart');
   if (json !== undefined) return parseSqlJson(decodeText(json.bytes))?.[0] ?? null;
   const boxes = parts.get('autostart-text');
-  if (boxes !== undefined) return boxes.code === 0 ? (parseSqlBoxes(decodeText(boxes.bytes))?.[0] ?? null) : null;
+  if (boxes !== undefined) return boxes.code === 0 ? (parseAsciiTables(decodeText(boxes.bytes))?.[0] ?? null) : null;
   const disk = parts.get('disk-autostart');
   return disk === undefined ? null : parseCsv(decodeText(disk.bytes));
 }
 
-export function parseAutostart(parts: Parts): AutostartFacts | null {
-  const table = tableOf(parts);
+export function parseAutostart(parts: ProbeParts): AutostartFacts | null {
+  const table = findAutostartTable(parts);
   if (table === null || table.columns.join() !== COLUMNS || table.rows.length === 0) return null;
   const rows = table.rows
-    .map(([member, project, name]) => ({ member: word(member), project: word(project), name: word(name) }))
+    .map(([member, project, name]) => ({
+      member: cellToText(member),
+      project: cellToText(project),
+      name: cellToText(name),
+    }))
     .filter(({ name }) => name !== '');
-  return { rows: rows.slice(0, MOST_AUTOSTART), more: rows.length > MOST_AUTOSTART };
+  return { rows: rows.slice(0, MAX_AUTOSTART_INSTANCES), more: rows.length > MAX_AUTOSTART_INSTANCES };
 }
 
-function word(cell: string | number | null | undefined): string {
+function cellToText(cell: string | number | null | undefined): string {
   return cell === null || cell === undefined ? '' : clipText(String(cell));
 }

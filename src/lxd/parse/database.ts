@@ -1,40 +1,47 @@
 /**
- * The databases of one member: from its daemon as JSON (curl) or as a drawn box (`lxd sql`), else from the copy of what lies on
- * disk. Says where each table came from and what was not to be had.
+ * Parses one member's LXD databases from a probe's output. The tables come from the running daemon, as JSON (curl) or
+ * as ASCII tables (`lxd sql`), or otherwise from a copy of the files on disk. The result records the source and what
+ * could not be read.
  */
 import type { ClusterSettings, FailedPart, NodesTable, RaftNode } from '../../domain/observation/observation.ts';
 import { decodeText, parseCount } from './bytes.ts';
-import { configOf, nodesOf, raftOf, settingsOf, versionOf } from './nodes.ts';
-import { failedPart, textOf, type Parts } from './part.ts';
-import { parseCsv, parseSqlBoxes, parseSqlJson, type Table } from './tables.ts';
-import { UNREAD } from '../../messages/unread.ts';
+import { parseConfigTable, parseNodesTable, parseRaftTable, toClusterSettings, parseSchemaVersion } from './nodes.ts';
+import { failedPart, getPartText, type ProbeParts } from './part.ts';
+import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
+import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;
   readonly settings: ClusterSettings | null;
   readonly raft: readonly RaftNode[] | null;
-  /** `cluster.https_address` of the local database; null where it is not set, undefined where the database was not read. */
+  /** `cluster.https_address` from the local database. Null if it is not set, undefined if the database was not read. */
   readonly clusterAddress: string | null | undefined;
   readonly localSchema: number | null;
   readonly failed: readonly FailedPart[];
 }
 
-function liveTables(parts: Parts, name: 'global' | 'local'): readonly Table[] | null {
+function parseLiveTables(parts: ProbeParts, name: 'global' | 'local'): readonly ResultTable[] | null {
   const json = parts.get(name);
   if (json !== undefined) return parseSqlJson(decodeText(json.bytes));
   const boxes = parts.get(`${name}-text`);
-  return boxes === undefined || boxes.code !== 0 ? null : parseSqlBoxes(decodeText(boxes.bytes));
+  return boxes === undefined || boxes.code !== 0 ? null : parseAsciiTables(decodeText(boxes.bytes));
 }
 
-/** An empty result has no header in CSV: for `config` that means that nothing is set. */
-function diskTable(parts: Parts, name: string): Table | undefined {
+/**
+ * Parses a table that was read from disk. An empty result has no CSV header and yields undefined; for `config` this
+ * means that nothing is set.
+ */
+function parseDiskTable(parts: ProbeParts, name: string): ResultTable | undefined {
   const part = parts.get(name);
   return part === undefined ? undefined : (parseCsv(decodeText(part.bytes)) ?? undefined);
 }
 
-/** ms of the newest file of the dump; null when it changed while it was copied. */
-function dumpTime(parts: Parts, name: string): number | null {
-  const text = textOf(parts, name);
+/**
+ * Returns the modification time in ms of the newest database dump file, or null if the files changed while they were
+ * copied.
+ */
+function parseDumpTime(parts: ProbeParts, name: string): number | null {
+  const text = getPartText(parts, name);
   if (!text.ok) return null;
   const lines = text.value.trim().split('\n');
   const half = lines.length / 2;
@@ -43,64 +50,69 @@ function dumpTime(parts: Parts, name: string): number | null {
   return times.includes(null) || times.length === 0 ? null : Math.max(...times.map((time) => (time ?? 0) * 1000));
 }
 
-function diskNodes(parts: Parts): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
-  const nothing = (failed: FailedPart): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> => ({
+function parseDiskNodes(parts: ProbeParts): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
+  const withoutNodes = (failed: FailedPart): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> => ({
     nodes: null,
     settings: null,
     failed: [failed],
   });
   const missing = parts.get('disk');
-  if (missing !== undefined) return nothing(failedPart('nodes', 'command-missing', UNREAD.noSqlite()));
-  const stat = textOf(parts, 'stat-db.bin');
-  if (!stat.ok) return nothing(failedPart('nodes', stat.error.reason, UNREAD.noDump(stat.error.text)));
-  const at = dumpTime(parts, 'stat-db.bin');
-  if (at === null) return nothing(failedPart('nodes', 'failed', UNREAD.dumpChanged()));
-  const table = diskTable(parts, 'disk-nodes');
-  const rows = table === undefined ? null : nodesOf(table);
+  if (missing !== undefined) return withoutNodes(failedPart('nodes', 'command-missing', PROBE_READ_ERRORS.noSqlite()));
+  const stat = getPartText(parts, 'stat-db.bin');
+  if (!stat.ok) return withoutNodes(failedPart('nodes', stat.error.reason, PROBE_READ_ERRORS.noDump(stat.error.text)));
+  const at = parseDumpTime(parts, 'stat-db.bin');
+  if (at === null) return withoutNodes(failedPart('nodes', 'failed', PROBE_READ_ERRORS.dumpChanged()));
+  const table = parseDiskTable(parts, 'disk-nodes');
+  const rows = table === undefined ? null : parseNodesTable(table);
   if (rows === null || rows.length === 0) {
-    const sqlite = textOf(parts, 'sqlite-db.bin');
-    return nothing(
-      sqlite.ok ? failedPart('nodes', 'unparsable', UNREAD.dumpEmpty()) : { ...sqlite.error, part: 'nodes' },
+    const sqlite = getPartText(parts, 'sqlite-db.bin');
+    return withoutNodes(
+      sqlite.ok ? failedPart('nodes', 'unparsable', PROBE_READ_ERRORS.dumpEmpty()) : { ...sqlite.error, part: 'nodes' },
     );
   }
-  const databaseSchema = versionOf(diskTable(parts, 'disk-schema'));
-  const settings = settingsOf(configOf(diskTable(parts, 'disk-settings')));
+  const databaseSchema = parseSchemaVersion(parseDiskTable(parts, 'disk-schema'));
+  const settings = toClusterSettings(parseConfigTable(parseDiskTable(parts, 'disk-settings')));
   return { nodes: { source: 'disk', at, rows, databaseSchema }, settings, failed: [] };
 }
 
-function globalFacts(parts: Parts, at: number): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
-  const [nodes, schema, settings] = liveTables(parts, 'global') ?? [];
-  const rows = nodes === undefined ? null : nodesOf(nodes);
-  if (rows === null) return diskNodes(parts);
+function parseGlobalDatabase(parts: ProbeParts, at: number): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
+  const [nodes, schema, settings] = parseLiveTables(parts, 'global') ?? [];
+  const rows = nodes === undefined ? null : parseNodesTable(nodes);
+  if (rows === null) return parseDiskNodes(parts);
   return {
-    nodes: { source: 'live', at, rows, databaseSchema: versionOf(schema) },
-    settings: settings === undefined ? null : settingsOf(configOf(settings)),
+    nodes: { source: 'live', at, rows, databaseSchema: parseSchemaVersion(schema) },
+    settings: settings === undefined ? null : toClusterSettings(parseConfigTable(settings)),
     failed: [],
   };
 }
 
-function localFacts(parts: Parts): Pick<DatabaseFacts, 'raft' | 'clusterAddress' | 'localSchema'> {
-  const live = liveTables(parts, 'local');
+function parseLocalDatabase(parts: ProbeParts): Pick<DatabaseFacts, 'raft' | 'clusterAddress' | 'localSchema'> {
+  const live = parseLiveTables(parts, 'local');
   const disk = parts.get('sqlite-local.db')?.code === 0;
-  const raft = live?.[0] ?? diskTable(parts, 'disk-raft');
-  const read = live !== null || disk;
-  const address = configOf(live === null ? diskTable(parts, 'disk-address') : live[2]).get('cluster.https_address');
+  const raft = live?.[0] ?? parseDiskTable(parts, 'disk-raft');
+  const wasRead = live !== null || disk;
+  const address = parseConfigTable(live === null ? parseDiskTable(parts, 'disk-address') : live[2]).get(
+    'cluster.https_address',
+  );
   return {
-    raft: raft === undefined ? (read ? [] : null) : raftOf(raft),
-    clusterAddress: read ? (address ?? null) : undefined,
-    localSchema: versionOf(live === null ? diskTable(parts, 'disk-local-schema') : live[1]),
+    raft: raft === undefined ? (wasRead ? [] : null) : parseRaftTable(raft),
+    clusterAddress: wasRead ? (address ?? null) : undefined,
+    localSchema: parseSchemaVersion(live === null ? parseDiskTable(parts, 'disk-local-schema') : live[1]),
   };
 }
 
-/** A daemon that is ready and whose global database is silent has lost its quorum, or is about to say so. */
-function silence(parts: Parts): FailedPart {
-  const waited = parts.get('http')?.code === 28;
-  return failedPart('global', waited ? 'timed-out' : 'failed', UNREAD.databaseSilent());
+/**
+ * Reports that a ready daemon did not answer the global database query. Such a daemon has lost quorum, even if it has
+ * not logged that yet.
+ */
+function globalQueryFailure(parts: ProbeParts): FailedPart {
+  const timedOut = parts.get('http')?.code === 28;
+  return failedPart('global', timedOut ? 'timed-out' : 'failed', PROBE_READ_ERRORS.databaseUnresponsive());
 }
 
-/** `at`: when the live query ran, on Lockstep's clock. `ready`: the daemon said that it is. */
-export function parseDatabases(parts: Parts, at: number, ready: boolean): DatabaseFacts {
-  const facts = globalFacts(parts, at);
-  const failed = ready && facts.nodes?.source !== 'live' ? [silence(parts), ...facts.failed] : facts.failed;
-  return { ...facts, failed, ...localFacts(parts) };
+/** `at` is the time of the live query on Lockstep's clock. `ready` is whether the daemon reported that it is ready. */
+export function parseDatabases(parts: ProbeParts, at: number, ready: boolean): DatabaseFacts {
+  const facts = parseGlobalDatabase(parts, at);
+  const failed = ready && facts.nodes?.source !== 'live' ? [globalQueryFailure(parts), ...facts.failed] : facts.failed;
+  return { ...facts, failed, ...parseLocalDatabase(parts) };
 }

@@ -1,85 +1,85 @@
-/** What lies on the member's disk: left-over files, the state file, sizes. */
+/** Parses what the probe found on the member's disk: leftover files, LXD's state file, and sizes. */
 import type { DiskFacts, Leftovers } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
-import { parseMarker, type MarkerLine } from './lease.ts';
-import { failedPart, textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { UNREAD } from '../../messages/unread.ts';
+import { parseLockLine, type LockLine } from './lease.ts';
+import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
+import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
 
 export interface FileFacts {
   readonly stateFile: string | null;
   readonly lxcfsPidFile: number | null;
-  /** `/snap/lxd/current` exists. */
+  /** Whether `/snap/lxd/current` exists. */
   readonly snapMounted: boolean;
-  /** Path of the `lxd` command, null when there is none. */
+  /** The path of the `lxd` command, or null if it is not installed. */
   readonly command: string | null;
-  /** Of the commands that the texts call; null when it was not looked. */
+  /** The commands that member scripts call but the member does not have. Null if this was not checked. */
   readonly lacks: readonly string[] | null;
-  /** LXD's directory exists. */
+  /** Whether LXD's data directory exists. */
   readonly directory: boolean;
-  /** SHA-256 (hex) of the cluster's certificate; null when there is none, or it is none. */
+  /** The SHA-256 (hex) of the cluster certificate. Null if the file is missing or contains no certificate. */
   readonly clusterCertificate: string | null;
-  /** Null when there is none. */
-  readonly marker: MarkerLine | null;
+  /** The contents of Lockstep's lock file, or null if there is no lock file. */
+  readonly marker: LockLine | null;
   readonly leftovers: Parsed<Leftovers>;
 }
 
-const PATCH_LIMIT = 4096;
+const MAX_PATCH_LENGTH = 4096;
 
-function valueOf(lines: readonly string[], name: string): string | null {
+function findValue(lines: readonly string[], name: string): string | null {
   const line = lines.find((one) => one === name || one.startsWith(`${name} `));
   return line === undefined ? null : clipText(line.slice(name.length + 1));
 }
 
-function leftoversOf(parts: Parts, lines: readonly string[]): Parsed<Leftovers> {
-  if (lines.includes('unreadable')) return err(failedPart('leftovers', 'failed', UNREAD.directory()));
+function parseLeftovers(parts: ProbeParts, lines: readonly string[]): Parsed<Leftovers> {
+  if (lines.includes('unreadable')) return err(failedPart('leftovers', 'failed', PROBE_READ_ERRORS.directory()));
   const patch = parts.get('patch');
-  const there = lines.includes('patch-global') || patch !== undefined;
+  const hasPatch = lines.includes('patch-global') || patch !== undefined;
   return ok({
-    patchGlobal: there ? (patch?.code === 0 ? decodeText(patch.bytes).slice(0, PATCH_LIMIT) : '') : null,
+    patchGlobal: hasPatch ? (patch?.code === 0 ? decodeText(patch.bytes).slice(0, MAX_PATCH_LENGTH) : '') : null,
     patchLocal: lines.includes('patch-local'),
     recoveryTarball: lines.includes('recovery-tarball'),
     lxdDebug: lines.includes('lxd-debug'),
   });
 }
 
-/** Of no bytes at all: what stands there is no certificate. */
-const EMPTY = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+/** The SHA-256 of empty input, which the probe reports if the file contains no certificate. */
+const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
-function fingerprintOf(text: string | null): string | null {
-  const found = /^([0-9a-f]{64})(?: |$)/.exec(text ?? '')?.[1] ?? null;
-  return found === EMPTY ? null : found;
+function parseFingerprint(text: string | null): string | null {
+  const hash = /^([0-9a-f]{64})(?: |$)/.exec(text ?? '')?.[1] ?? null;
+  return hash === EMPTY_SHA256 ? null : hash;
 }
 
-function lacksOf(text: string | null): readonly string[] | null {
+function parseMissingCommands(text: string | null): readonly string[] | null {
   if (text === null) return null;
   const missing = new Set(text.split(' '));
   return MEMBER_COMMANDS.flatMap(({ name }) => (missing.has(name) ? [name] : []));
 }
 
-export function parseFiles(parts: Parts): Parsed<FileFacts> {
-  const text = textOf(parts, 'files');
+export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
+  const text = getPartText(parts, 'files');
   if (!text.ok) return text;
   const lines = splitLines(text.value);
-  const command = valueOf(lines, 'lxd');
+  const command = findValue(lines, 'lxd');
   return ok({
-    stateFile: valueOf(lines, 'state'),
-    lxcfsPidFile: parseCount(valueOf(lines, 'lxcfs.pid') ?? undefined),
+    stateFile: findValue(lines, 'state'),
+    lxcfsPidFile: parseCount(findValue(lines, 'lxcfs.pid') ?? undefined),
     snapMounted: lines.includes('current'),
     command: command === '' ? null : command,
-    lacks: lacksOf(valueOf(lines, 'lacks')),
+    lacks: parseMissingCommands(findValue(lines, 'lacks')),
     directory: lines.includes('readable') || lines.includes('unreadable'),
-    clusterCertificate: fingerprintOf(valueOf(lines, 'certificate')),
-    marker: parseMarker(valueOf(lines, 'marker')),
-    leftovers: leftoversOf(parts, lines),
+    clusterCertificate: parseFingerprint(findValue(lines, 'certificate')),
+    marker: parseLockLine(findValue(lines, 'marker')),
+    leftovers: parseLeftovers(parts, lines),
   });
 }
 
-/** `du -sb` and free blocks times their size. */
-export function parseDisk(parts: Parts): Parsed<DiskFacts> {
-  const size = textOf(parts, 'size');
-  const free = textOf(parts, 'free');
+/** Parses the database size (`du -sb`) and the free space (free blocks times block size). */
+export function parseDisk(parts: ProbeParts): Parsed<DiskFacts> {
+  const size = getPartText(parts, 'size');
+  const free = getPartText(parts, 'free');
   if (!size.ok) return size;
   if (!free.ok) return free;
   const databaseBytes = parseCount(size.value.trim().split(/\s/)[0]);
@@ -90,9 +90,11 @@ export function parseDisk(parts: Parts): Parsed<DiskFacts> {
   return ok({ databaseBytes, freeBytes: blocks * blockSize });
 }
 
-/** `grep -c crashed` of the snap's stop script. */
-export function parseStopScript(parts: Parts): boolean | null {
-  const text = textOf(parts, 'stop-script', [0, 1]);
+/**
+ * Returns whether the snap's stop script handles the `crashed` state, according to `grep -c crashed`. Null if unknown.
+ */
+export function parseStopScript(parts: ProbeParts): boolean | null {
+  const text = getPartText(parts, 'stop-script', [0, 1]);
   const lines = text.ok ? parseCount(text.value.trim()) : null;
   return lines === null ? null : lines > 0;
 }

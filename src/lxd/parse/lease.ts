@@ -1,8 +1,11 @@
-/** The line of a marker, with the member's own second beside it: a deadline is judged by the clock that wrote it. */
+/**
+ * The parsed line of a lock file. The probe sends the member's current Unix time with the line, so that the deadline is
+ * compared with the clock that wrote it.
+ */
 import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
-import type { MarkerFacts } from '../../domain/observation/observation.ts';
+import type { LockFacts } from '../../domain/observation/observation.ts';
 
-export type MarkerLine =
+export type LockLine =
   | {
       readonly kind: 'held';
       readonly installation: string;
@@ -12,24 +15,24 @@ export type MarkerLine =
     }
   | { readonly kind: 'unreadable' };
 
-const LINE =
+const LOCK_LINE =
   /^(\d{1,12}) lockstep-marker 1 ([A-Za-z0-9][A-Za-z0-9.-]{0,63}) (r[0-9a-z]{6}) (\d{1,12}) \d{1,12} ([A-Za-z0-9@._:+-]{1,80})$/;
-/** As the verb that takes one has it: further ahead is no deadline. */
-const IMPLAUSIBLE_S = 86_400;
+/** A deadline more than this many seconds ahead is invalid. The script that acquires the lock uses the same limit. */
+const MAX_DEADLINE_AHEAD_S = 86_400;
 
-/** `value`: what follows the word in the probe's answer; null when there is no marker. */
-export function parseMarker(value: string | null): MarkerLine | null {
+/** `value` is the rest of the `marker` line in the probe's output, or null if there is no lock file. */
+export function parseLockLine(value: string | null): LockLine | null {
   if (value === null) return null;
-  const [, now, installation = '', run = '', until, by = ''] = LINE.exec(value) ?? [];
+  const [, now, installation = '', run = '', until, by = ''] = LOCK_LINE.exec(value) ?? [];
   const leftS = Number(until) - Number(now);
-  if (!RUN_ID_PATTERN.test(run) || leftS > IMPLAUSIBLE_S) return { kind: 'unreadable' };
+  if (!RUN_ID_PATTERN.test(run) || leftS > MAX_DEADLINE_AHEAD_S) return { kind: 'unreadable' };
   return { kind: 'held', installation, run, by, leftS };
 }
 
-export function markerOf(
-  line: MarkerLine | null,
+export function toLockFacts(
+  line: LockLine | null,
   context: { readonly receivedAt: number; readonly installation?: string },
-): MarkerFacts | null {
+): LockFacts | null {
   if (line === null || line.kind === 'unreadable') return line;
   const { installation, run, by, leftS } = line;
   return {

@@ -1,32 +1,35 @@
 /**
- * Lines of lxd.log and of the journal that mean something. Owns taking a line apart into its own time and its text, and matching;
- * what each pattern means is data. Keeps the newest lines of each pattern: a crash loop writes the same three thousands of times.
+ * Extracts the significant lines from lxd.log and the journal: splits each line into timestamp and text, and matches it
+ * against the log patterns. Only the newest matches of each pattern are kept, because a crash loop repeats the same few
+ * lines thousands of times.
  */
 import type { LogFact } from '../../domain/observation/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
-import { saidIn, tellsOfTrouble } from './raw-output.ts';
+import { extractLogMessage, looksLikeError } from './raw-output.ts';
 import { parseTime } from './times.ts';
 
-export interface PatternValue {
+export interface LogMatcher {
   readonly id: string;
   readonly pattern: RegExp;
   readonly severity: string;
 }
 
-const LINE_LIMIT = 2000;
-const MOST_LINES = 4000;
-const NEWEST_PER_PATTERN = 12;
+const MAX_LINE_LENGTH = 2000;
+const MAX_LINES = 4000;
+const MAX_MATCHES_PER_PATTERN = 12;
 
-/** `time="…"` (logrus), `t=…` (log15), `WARN [..]`/`WARNING[…]` (terminal form), and the journal's own first word. */
-const OWN_TIMES: readonly RegExp[] = [
+/**
+ * LXD's own timestamp formats: `time="…"` (logrus), `t=…` (log15), and `WARN [..]` or `WARNING[…]` (terminal output).
+ */
+const LXD_TIME_FORMATS: readonly RegExp[] = [
   /\btime="([^"]{10,40})"/,
   /^t=(\S{10,40}) /,
   /^[A-Z]{4,7} {0,3}\[([^\]]{10,40})\]/,
 ];
 const JOURNAL_TIME = /^(\d{4}-\d{2}-\d{2}T\S{8,25}) /;
 
-function timeOf(line: string, source: LogFact['source']): number | null {
-  const candidates = source === 'journal' ? [JOURNAL_TIME, ...OWN_TIMES] : OWN_TIMES;
+function parseLineTime(line: string, source: LogFact['source']): number | null {
+  const candidates = source === 'journal' ? [JOURNAL_TIME, ...LXD_TIME_FORMATS] : LXD_TIME_FORMATS;
   for (const pattern of candidates) {
     const text = pattern.exec(line)?.[1];
     const at = text === undefined ? null : parseTime(text);
@@ -35,49 +38,51 @@ function timeOf(line: string, source: LogFact['source']): number | null {
   return null;
 }
 
-/** Lines that no pattern knows: one that tells of trouble, and the very last one, which says how far a start has come. */
-const UNKNOWN_TROUBLE = { id: 'trouble', severity: 'trouble' };
+/**
+ * Pseudo-patterns for two more kinds of line: an error that matches no known pattern, and the last line of the log,
+ * which shows how far startup got.
+ */
+const UNKNOWN_ERROR = { id: 'trouble', severity: 'trouble' };
 const LAST_LINE = { id: 'last_line', severity: 'info' };
 
-function factsOfLine(
+function parseLogLine(
   line: string,
   source: LogFact['source'],
-  patterns: readonly PatternValue[],
+  patterns: readonly LogMatcher[],
   isLast: boolean,
 ): readonly LogFact[] {
-  const text = line.slice(0, LINE_LIMIT);
-  const about = { at: timeOf(text, source), text: clipText(text), said: saidIn(text), source };
+  const text = line.slice(0, MAX_LINE_LENGTH);
+  const common = { at: parseLineTime(text, source), text: clipText(text), said: extractLogMessage(text), source };
   const facts = patterns.flatMap(({ id, severity, pattern }) => {
     const match = pattern.exec(text);
     if (match === null) return [];
-    return [{ pattern: id, severity, ...about, captures: match.slice(1).map((capture) => clipText(capture ?? '')) }];
+    return [{ pattern: id, severity, ...common, captures: match.slice(1).map((capture) => clipText(capture ?? '')) }];
   });
   const others = [
-    ...(facts.length === 0 && tellsOfTrouble(text, source) ? [UNKNOWN_TROUBLE] : []),
+    ...(facts.length === 0 && looksLikeError(text, source) ? [UNKNOWN_ERROR] : []),
     ...(isLast && source === 'lxd.log' ? [LAST_LINE] : []),
   ];
-  return [...facts, ...others.map(({ id, severity }) => ({ pattern: id, severity, ...about, captures: [] }))];
+  return [...facts, ...others.map(({ id, severity }) => ({ pattern: id, severity, ...common, captures: [] }))];
 }
 
-/** Facts of one source, oldest first: the last lines, and of each pattern the newest. */
-export function parseLog(
-  text: string,
-  source: LogFact['source'],
-  patterns: readonly PatternValue[],
-): readonly LogFact[] {
-  const seen = new Map<string, number>();
-  const kept: LogFact[] = [];
-  for (const [back, line] of splitLines(text).slice(-MOST_LINES).toReversed().entries()) {
-    for (const fact of factsOfLine(line, source, patterns, back === 0)) {
-      const count = seen.get(fact.pattern) ?? 0;
-      seen.set(fact.pattern, count + 1);
-      if (count < NEWEST_PER_PATTERN) kept.push(fact);
+/**
+ * Returns the log facts of one source, oldest first. Only the end of the log is read, and only the newest matches of
+ * each pattern are kept.
+ */
+export function parseLog(text: string, source: LogFact['source'], patterns: readonly LogMatcher[]): readonly LogFact[] {
+  const matchCounts = new Map<string, number>();
+  const newestFirst: LogFact[] = [];
+  for (const [indexFromEnd, line] of splitLines(text).slice(-MAX_LINES).toReversed().entries()) {
+    for (const fact of parseLogLine(line, source, patterns, indexFromEnd === 0)) {
+      const count = matchCounts.get(fact.pattern) ?? 0;
+      matchCounts.set(fact.pattern, count + 1);
+      if (count < MAX_MATCHES_PER_PATTERN) newestFirst.push(fact);
     }
   }
-  return kept.reverse();
+  return newestFirst.reverse();
 }
 
-/** Both sources in one order. A line without a time keeps its place behind the line before it. */
+/** Merges log facts chronologically. A line without a timestamp stays after the line that precedes it in its source. */
 export function mergeLogs(...sources: readonly (readonly LogFact[])[]): readonly LogFact[] {
   const keyed = sources.flatMap((facts) => {
     let last = 0;

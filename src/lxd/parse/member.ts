@@ -1,6 +1,7 @@
 /**
- * A probe's answer as the facts of one member. Owns which part fills which fact, and what to make of two parts that speak of the
- * same thing; every form is parsed elsewhere. Never throws: what could not be read is null, with a failed part that says why.
+ * Converts a probe's output into the facts of one member. This file decides which part supplies which fact and
+ * reconciles parts that overlap; the other files in this folder parse the individual formats. It never throws: a fact
+ * that could not be read is null, and a failed part records the reason.
  */
 import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
@@ -10,24 +11,24 @@ import { parseAutostart } from './autostart.ts';
 import { decodeText } from './bytes.ts';
 import { parseDatabases } from './database.ts';
 import { parseDisk, parseFiles, parseStopScript, type FileFacts } from './files.ts';
-import type { Frame } from './frame.ts';
-import { markerOf } from './lease.ts';
-import { mergeLogs, parseLog, type PatternValue } from './log.ts';
-import type { Parsed, Parts } from './part.ts';
+import type { ProbeFrame } from './frame.ts';
+import { toLockFacts } from './lease.ts';
+import { mergeLogs, parseLog, type LogMatcher } from './log.ts';
+import type { Parsed, ProbeParts } from './part.ts';
 import { parseProcesses, type ProcessTable } from './processes.ts';
-import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreClosed, withHolds } from './snap.ts';
+import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from './snap.ts';
 import { parseStaged } from './staged.ts';
 import { parseUnit } from './unit.ts';
 
 export interface ParseContext {
-  /** When the answer was there, ms on Lockstep's clock. */
+  /** When the output was received, in ms on Lockstep's clock. */
   readonly receivedAt: number;
-  /** When it was asked for. */
+  /** When the probe was sent, in ms on Lockstep's clock. */
   readonly sentAt: number;
   readonly knownBinaries: ReadonlyMap<string, MeasuredBinary>;
   readonly releases: ReleaseTable;
-  readonly patterns: readonly PatternValue[];
-  /** This installation of Lockstep, by which it knows its own marker. */
+  readonly patterns: readonly LogMatcher[];
+  /** The ID of this Lockstep installation, used to recognize its own lock file. */
   readonly installation?: string;
 }
 
@@ -36,13 +37,13 @@ export interface ParsedMember {
   readonly measured: ReadonlyMap<string, MeasuredBinary>;
 }
 
-/** Values and reasons side by side: `take` gives the value or null, and remembers the reason. */
-interface Intake {
+/** Collects parse failures. `take` returns the parsed value, or records the failure and returns null. */
+interface FailureCollector {
   readonly failed: FailedPart[];
   readonly take: <T>(parsed: Parsed<T>) => T | null;
 }
 
-function createIntake(): Intake {
+function createFailureCollector(): FailureCollector {
   const failed: FailedPart[] = [];
   return {
     failed,
@@ -54,22 +55,28 @@ function createIntake(): Intake {
   };
 }
 
-/** Member's clock minus ours: what the text did not use of the round trip is halved. */
-function clockOffset(frame: Frame, sentAt: number, receivedAt: number): number | null {
+/**
+ * Estimates the member's clock minus Lockstep's clock. The one-way latency is taken as half of the round trip minus the
+ * script's run time.
+ */
+function computeClockOffset(frame: ProbeFrame, sentAt: number, receivedAt: number): number | null {
   if (frame.memberMs === null || frame.elapsedMs === null) return null;
-  const travel = Math.max(0, receivedAt - sentAt - frame.elapsedMs);
-  return Math.round(frame.memberMs - (sentAt + travel / 2));
+  const latencyMs = Math.max(0, receivedAt - sentAt - frame.elapsedMs);
+  return Math.round(frame.memberMs - (sentAt + latencyMs / 2));
 }
 
-function installOf(parts: Parts, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
+function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: FileFacts | null): MemberFacts['install'] {
   if (snapListed === true) return 'snap';
   if (snapListed === null && files?.snapMounted === true) return 'snap';
   const command = files?.command ?? null;
   return command !== null && !command.includes('/snap/') ? 'not-a-snap' : 'absent';
 }
 
-/** The process of the pid file when it is a daemon; else a daemon that nobody lists, whose binary was not looked at. */
-function processOf(binaries: BinariesFacts, table: ProcessTable | null): ProcessFacts | null {
+/**
+ * Returns the process in the PID file if it is an LXD daemon. Otherwise returns any daemon that the PID file does not
+ * name; the binary of such a daemon was not measured.
+ */
+function findDaemonProcess(binaries: BinariesFacts, table: ProcessTable | null): ProcessFacts | null {
   const { pid, exe, runningExtensions } = binaries;
   if (pid !== null && (table === null ? exe !== null : table.daemons.includes(pid))) {
     return { pid, exe, extensions: runningExtensions };
@@ -78,15 +85,18 @@ function processOf(binaries: BinariesFacts, table: ProcessTable | null): Process
   return orphan === undefined ? null : { pid: orphan, exe: null, extensions: null };
 }
 
-/** In a crash loop the one that the pid file names may be gone by the time at which processes are read, and a newer one be there. */
-function lxcfsOf(files: FileFacts | null, table: ProcessTable | null): number | null {
+/**
+ * Returns the PID of LXCFS. In a crash loop, the process in the PID file may have been replaced by a newer one before
+ * the process table is read.
+ */
+function findLxcfsPid(files: FileFacts | null, table: ProcessTable | null): number | null {
   const listed = files?.lxcfsPidFile ?? null;
   if (table === null) return null;
   if (listed === null) return table.lxcfs[0] ?? null;
   return table.lxcfs.find((pid) => pid === listed) ?? table.ownLxcfs.at(-1) ?? null;
 }
 
-function logOf(parts: Parts, patterns: readonly PatternValue[]): MemberFacts['log'] {
+function parseLogs(parts: ProbeParts, patterns: readonly LogMatcher[]): MemberFacts['log'] {
   const log = parts.get('log');
   const journal = parts.get('journal');
   return mergeLogs(
@@ -95,14 +105,14 @@ function logOf(parts: Parts, patterns: readonly PatternValue[]): MemberFacts['lo
   );
 }
 
-export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
+export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMember {
   const { parts } = frame;
-  const { failed, take } = createIntake();
+  const { failed, take } = createFailureCollector();
   const snapList = parseSnapList(parts);
   const listed = snapList.ok ? snapList.value : null;
   const snap = listed === null ? null : withHolds(listed, parts, context.receivedAt);
   const files = take(parseFiles(parts));
-  const install = installOf(parts, snapList.ok ? snap !== null : null, files);
+  const install = detectInstall(parts, snapList.ok ? snap !== null : null, files);
   if (!snapList.ok && install === 'snap') failed.push(snapList.error);
   const installed = install === 'snap';
   const ready = parseReady(parts);
@@ -114,10 +124,10 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
   const api = ready === 'ready' ? take(parseApi(parts)) : null;
   const clustered = api?.clustered ?? (database.clusterAddress === undefined ? null : database.clusterAddress !== null);
   const keptVersions = parseKeptVersions(parts);
-  const storeClosed = parseStoreClosed(parts);
+  const storeClosed = parseStoreBlock(parts);
   const facts: MemberFacts = {
     ...parseMachine(parts),
-    clockOffsetMs: clockOffset(frame, context.sentAt, context.receivedAt),
+    clockOffsetMs: computeClockOffset(frame, context.sentAt, context.receivedAt),
     install,
     snap,
     changes: installed ? take(parseSnapChanges(parts)) : null,
@@ -128,7 +138,7 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
     ...(storeClosed === null ? {} : { storeClosed }),
     ...(parts.has('cohort-due') ? { isCohortDue: true } : {}),
     staged: parts.has('staged') ? take(parseStaged(parts)) : null,
-    process: processOf(binaries, table),
+    process: findDaemonProcess(binaries, table),
     ready,
     api,
     clusterList: ready === 'ready' && clustered === true ? take(parseClusterList(parts)) : null,
@@ -139,11 +149,11 @@ export function parseMember(frame: Frame, context: ParseContext): ParsedMember {
     clusterCertificate: files?.clusterCertificate ?? null,
     autostart: parseAutostart(parts),
     clustered,
-    log: logOf(parts, context.patterns),
+    log: parseLogs(parts, context.patterns),
     instances: table?.instances ?? null,
-    lxcfsPid: lxcfsOf(files, table),
+    lxcfsPid: findLxcfsPid(files, table),
     lacks: files?.lacks ?? null,
-    marker: markerOf(files?.marker ?? null, context),
+    marker: toLockFacts(files?.marker ?? null, context),
     leftovers: files === null ? null : take(files.leftovers),
     disk: parts.has('size') ? take(parseDisk(parts)) : null,
     stopKnowsCrashed: parseStopScript(parts),

@@ -1,26 +1,30 @@
 /**
- * `snap refresh --list`, as canonical/snapd prints it (cmd/snapd/cli/cmd_snap_op.go, `listRefresh`, read on master of August 2026):
- * a table `Name Version Rev Size Publisher Notes` of all snaps with another revision in their channel, or on standard error
- * "All snaps up to date." with exit code 0. Anybody on the member may ask (daemon/api_find.go: `openAccess`). Held snaps are listed
- * too: holds are filtered where a refresh is made (overlord/snapstate/target.go, `filterHeldSnaps`), not in `RefreshCandidates`.
+ * Parses the output of `snap refresh --list`, as printed by canonical/snapd (cmd/snapd/cli/cmd_snap_op.go,
+ * `listRefresh`, master as of August 2026). It is either a table `Name Version Rev Size Publisher Notes` of all snaps
+ * whose channel has a different revision, or "All snaps up to date." on standard error with exit code 0. Any user on
+ * the member may run the command (daemon/api_find.go: `openAccess`). Held snaps are listed too, because snapd filters
+ * holds when it refreshes (overlord/snapstate/target.go, `filterHeldSnaps`), not in `RefreshCandidates`.
  */
-import type { Offer } from '../../domain/observation/offer.ts';
+import type { AvailableUpdate } from '../../domain/observation/offer.ts';
 import { ok } from '../../domain/common/result.ts';
 import { splitLines } from './bytes.ts';
-import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
+import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { isRevision, isVersion } from './snap.ts';
 
-const HEADER = /^Name\s+Version\s+Rev\s/;
-const NONE = /^All snaps up to date\.?$/;
+const TABLE_HEADER = /^Name\s+Version\s+Rev\s/;
+const UP_TO_DATE = /^All snaps up to date\.?$/;
 
-/** Anything but the table or the sentence is no answer: a store that can't be reached is not a channel without news. */
-export function parseOffer(parts: Parts): Parsed<Offer> {
-  const text = textOf(parts, 'offer');
+/**
+ * Any output other than the table or the "up to date" message is an error, so that an unreachable snap store is not
+ * mistaken for "no update available".
+ */
+export function parseAvailableUpdate(parts: ProbeParts): Parsed<AvailableUpdate> {
+  const text = getPartText(parts, 'offer');
   if (!text.ok) return text;
   const lines = splitLines(text.value).map((line) => line.trim());
-  const header = lines.findIndex((line) => HEADER.test(line));
+  const header = lines.findIndex((line) => TABLE_HEADER.test(line));
   if (header < 0)
-    return lines.some((line) => NONE.test(line)) ? ok({ kind: 'up-to-date' }) : unparsable('offer', text.value);
+    return lines.some((line) => UP_TO_DATE.test(line)) ? ok({ kind: 'up-to-date' }) : unparsable('offer', text.value);
   const row = lines
     .slice(header + 1)
     .map((line) => line.split(/\s+/))

@@ -1,14 +1,17 @@
-/** `snap list lxd` and `snap changes lxd`, as snapd 2.3x to 2.7x print them, and what its API adds. */
-import { UNREAD_VERSION, type SnapChange, type SnapFacts } from '../../domain/observation/observation.ts';
+/**
+ * Parses `snap list lxd` and `snap changes lxd` as printed by snapd 2.3x to 2.7x, and adds details from snapd's REST
+ * API.
+ */
+import { UNREADABLE_VERSION, type SnapChange, type SnapFacts } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, splitLines } from './bytes.ts';
-import { textOf, unparsable, type Parsed, type Parts } from './part.ts';
-import { parseChangesAnswer, parseSnapAnswer } from './snapd.ts';
+import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
+import { parseChangesResponse, parseSnapResponse } from './snapd.ts';
 import { parseTime } from './times.ts';
 
 const VERSION = /^[A-Za-z0-9][A-Za-z0-9.+~_-]{0,63}$/;
 const REVISION = /^x?\d{1,9}$/;
-const NONE = /no matching snaps installed|no snaps are installed/i;
+const NOT_INSTALLED = /no matching snaps installed|no snaps are installed/i;
 
 export function isVersion(word: string): boolean {
   return VERSION.test(word);
@@ -18,17 +21,20 @@ export function isRevision(word: string): boolean {
   return REVISION.test(word);
 }
 
-/** The row for lxd; null when the snap is not installed. The publisher's mark may be `✓`, `**` or bytes that are not UTF-8. */
-export function parseSnapList(parts: Parts): Parsed<SnapFacts | null> {
-  const text = textOf(parts, 'snap');
-  if (!text.ok) return NONE.test(text.error.text) ? ok(null) : text;
+/**
+ * Parses the `lxd` row of `snap list`. The value is null if the snap is not installed. The publisher's check mark may
+ * be `✓`, `**` or invalid UTF-8.
+ */
+export function parseSnapList(parts: ProbeParts): Parsed<SnapFacts | null> {
+  const text = getPartText(parts, 'snap');
+  if (!text.ok) return NOT_INSTALLED.test(text.error.text) ? ok(null) : text;
   const row = splitLines(text.value)
     .map((line) => line.trim().split(/\s+/))
-    .find((words) => words[0] === 'lxd' && words.length >= 4);
+    .find((cells) => cells[0] === 'lxd' && cells.length >= 4);
   const [, version = '', revision = '', tracking = '-'] = row ?? [];
   const notes = (row !== undefined && row.length >= 6 ? (row.at(-1) ?? '') : '').split(',');
-  // The version stands in the snap itself: of one that is not mounted, snapd knows none.
-  const isUnread = version === UNREAD_VERSION && notes.includes('broken');
+  // The version is stored inside the snap, so snapd cannot report it for a snap that is not mounted.
+  const isUnread = version === UNREADABLE_VERSION && notes.includes('broken');
   if (!(isVersion(version) || isUnread) || !isRevision(revision)) return unparsable('snap', text.value);
   return ok({
     version,
@@ -43,19 +49,22 @@ export function parseSnapList(parts: Parts): Parsed<SnapFacts | null> {
 }
 
 /**
- * `snap get system refresh.hold`: a hold of all snaps, which `snap list` does not show. A time, or `forever`; a setting that is not there
- * ends with an error. Null where there is none, else its end in ms UTC.
+ * Returns the end of a system-wide refresh hold in ms since the epoch, or null if there is none. `snap list` does not
+ * show such a hold. `snap get system refresh.hold` prints a timestamp or `forever`, and fails if the option is not set.
  */
-function holdOfAll(parts: Parts, nowMs: number): number | null {
-  const text = textOf(parts, 'hold');
+function parseSystemHold(parts: ProbeParts, nowMs: number): number | null {
+  const text = getPartText(parts, 'hold');
   const value = text.ok ? text.value.trim() : '';
   const until = value === 'forever' ? Number.POSITIVE_INFINITY : (parseTime(value) ?? 0);
   return until > nowMs ? until : null;
 }
 
-/** With the hold of all snaps and what snapd's API says beside the list; the later end counts. */
-export function withHolds(snap: SnapFacts, parts: Parts, nowMs: number): SnapFacts {
-  const [all, answer] = [holdOfAll(parts, nowMs), parseSnapAnswer(parts)];
+/**
+ * Adds the system-wide refresh hold and the details from snapd's API to the facts from `snap list`. If both holds
+ * exist, the later end time applies.
+ */
+export function withHolds(snap: SnapFacts, parts: ProbeParts, nowMs: number): SnapFacts {
+  const [all, answer] = [parseSystemHold(parts, nowMs), parseSnapResponse(parts)];
   const own = snap.held ? (answer?.heldUntil ?? Number.POSITIVE_INFINITY) : null;
   const until = Math.max(all ?? 0, own ?? 0);
   return {
@@ -67,8 +76,11 @@ export function withHolds(snap: SnapFacts, parts: Parts, nowMs: number): SnapFac
   };
 }
 
-/** Columns stand two spaces apart, since times may be words (`today at 10:14 UTC`); narrower tables are split at each space. */
-function changeOf(line: string): SnapChange | null {
+/**
+ * Parses one row of `snap changes`. Columns are separated by two or more spaces, because a time may contain spaces
+ * (`today at 10:14 UTC`). If that yields too few columns, the row is split at single spaces.
+ */
+function parseChangeRow(line: string): SnapChange | null {
   const wide = line.trim().split(/\s{2,}/);
   const columns =
     wide.length >= 5 ? wide : (/^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.*)$/.exec(line.trim())?.slice(1) ?? []);
@@ -82,21 +94,24 @@ function changeOf(line: string): SnapChange | null {
   };
 }
 
-export function parseSnapChanges(parts: Parts): Parsed<readonly SnapChange[]> {
-  const answered = parseChangesAnswer(parts);
-  if (answered !== null) return ok(answered);
-  const text = textOf(parts, 'changes');
+export function parseSnapChanges(parts: ProbeParts): Parsed<readonly SnapChange[]> {
+  const fromApi = parseChangesResponse(parts);
+  if (fromApi !== null) return ok(fromApi);
+  const text = getPartText(parts, 'changes');
   if (!text.ok) return /no changes (?:found|of)|no matching snaps/i.test(text.error.text) ? ok([]) : err(text.error);
   const rows = splitLines(text.value).filter((line) => !/^ID\s+Status\b/.test(line.trim()));
-  const changes = rows.map(changeOf).filter((change) => change !== null);
+  const changes = rows.map(parseChangeRow).filter((change) => change !== null);
   if (changes.length === 0 && rows.length > 0 && !/no changes/i.test(text.value))
     return unparsable('changes', text.value);
   return ok(changes);
 }
 
-/** The `version:` lines of the kept revisions' `snap.yaml`, each after its path. */
-export function parseKeptVersions(parts: Parts): Readonly<Record<string, string>> | null {
-  const text = textOf(parts, 'versions');
+/**
+ * Maps each installed revision to its version. The input has the `version:` line of each `snap.yaml`, prefixed with the
+ * file's path.
+ */
+export function parseKeptVersions(parts: ProbeParts): Readonly<Record<string, string>> | null {
+  const text = getPartText(parts, 'versions');
   const pairs = splitLines(text.ok ? text.value : '').flatMap((line) => {
     const [, revision = '', version = ''] = /\/(\w+)\/meta\/snap\.yaml:version: *["']?([^"'\s]+)/.exec(line) ?? [];
     return isRevision(revision) && isVersion(version) ? [[revision, version] as const] : [];
@@ -104,9 +119,12 @@ export function parseKeptVersions(parts: Parts): Readonly<Record<string, string>
   return pairs.length === 0 ? null : Object.fromEntries(pairs);
 }
 
-/** `snap get system store.access`, with the unit of the timer that reopens it. Null where the store is open, or snapd did not say. */
-export function parseStoreClosed(parts: Parts): { readonly opensAt: number | null } | null {
-  const [access, timer] = [textOf(parts, 'store'), textOf(parts, 'store-timer')];
+/**
+ * Parses `snap get system store.access` and the timer unit that unblocks snap store access. Returns null if access is
+ * not blocked or snapd did not answer.
+ */
+export function parseStoreBlock(parts: ProbeParts): { readonly opensAt: number | null } | null {
+  const [access, timer] = [getPartText(parts, 'store'), getPartText(parts, 'store-timer')];
   if (!access.ok || access.value.trim() !== 'offline') return null;
   const [, day, time] = /^OnCalendar=(\S+) (\S+) UTC$/m.exec(timer.ok ? timer.value : '') ?? [];
   return { opensAt: day === undefined ? null : parseTime(`${day}T${time}Z`) };

@@ -1,60 +1,66 @@
-/** Answers of snapd's REST API, each in its envelope: the snap, and its changes with their times and errors. */
+/** Parses responses of snapd's REST API: the LXD snap, and its changes with their times and errors. */
 import type { SnapChange } from '../../domain/observation/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
-import type { Parts } from './part.ts';
+import type { ProbeParts } from './part.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { parseTime } from './times.ts';
 
-const MOST_CHANGES = 1000;
+const MAX_CHANGES = 1000;
 
-function resultOf(parts: Parts, name: string): unknown {
+function parseSyncResult(parts: ProbeParts, name: string): unknown {
   const part = parts.get(name);
-  const answer = part?.code === 0 ? parseJson(decodeText(part.bytes)) : null;
-  return isRecord(answer) && answer['type'] === 'sync' ? answer['result'] : null;
+  const response = part?.code === 0 ? parseJson(decodeText(part.bytes)) : null;
+  return isRecord(response) && response['type'] === 'sync' ? response['result'] : null;
 }
 
-function textIn(record: Readonly<Record<string, unknown>>, key: string): string | null {
+function getText(record: Readonly<Record<string, unknown>>, key: string): string | null {
   const value = record[key];
   return typeof value === 'string' && value !== '' ? clipText(value) : null;
 }
 
-/** Go's zero time stands for none, and is before 1970. */
-function timeIn(record: Readonly<Record<string, unknown>>, key: string): number | null {
-  return parseTime(textIn(record, key) ?? '');
+/** Returns null for Go's zero time, which means "not set" and is before 1970. */
+function getTime(record: Readonly<Record<string, unknown>>, key: string): number | null {
+  return parseTime(getText(record, key) ?? '');
 }
 
-function changeOf(value: unknown): SnapChange | null {
+function toSnapChange(value: unknown): SnapChange | null {
   if (!isRecord(value)) return null;
-  const [id, status] = [textIn(value, 'id'), textIn(value, 'status')];
+  const [id, status] = [getText(value, 'id'), getText(value, 'status')];
   if (id === null || status === null || !/^\d{1,9}$/.test(id) || !/^[A-Z][A-Za-z]{0,19}$/.test(status)) return null;
   return {
     id,
     status,
-    summary: textIn(value, 'summary') ?? '',
-    spawn: textIn(value, 'spawn-time'),
-    begun: timeIn(value, 'spawn-time'),
-    ended: timeIn(value, 'ready-time'),
-    error: textIn(value, 'err'),
+    summary: getText(value, 'summary') ?? '',
+    spawn: getText(value, 'spawn-time'),
+    begun: getTime(value, 'spawn-time'),
+    ended: getTime(value, 'ready-time'),
+    error: getText(value, 'err'),
   };
 }
 
-/** Oldest first, as `snap changes` has them; null where the tables have to do. */
-export function parseChangesAnswer(parts: Parts): readonly SnapChange[] | null {
-  const result = resultOf(parts, 'snapd-changes');
-  if (!Array.isArray(result) || result.length > MOST_CHANGES) return null;
-  const changes = result.map(changeOf).filter((change) => change !== null);
+/**
+ * Returns the changes oldest first, like `snap changes`. Null means that the caller must fall back to the output of
+ * that command.
+ */
+export function parseChangesResponse(parts: ProbeParts): readonly SnapChange[] | null {
+  const result = parseSyncResult(parts, 'snapd-changes');
+  if (!Array.isArray(result) || result.length > MAX_CHANGES) return null;
+  const changes = result.map(toSnapChange).filter((change) => change !== null);
   return changes.length === result.length ? changes.toSorted((a, b) => Number(a.id) - Number(b.id)) : null;
 }
 
-interface SnapAnswer {
-  /** ms UTC; null where there is no hold. One without an end lies centuries ahead. */
+interface SnapDetails {
+  /**
+   * The end of the refresh hold in ms since the epoch, or null if there is no hold. An indefinite hold ends centuries
+   * in the future.
+   */
   readonly heldUntil: number | null;
-  /** Why snapd calls the snap broken; null for a sound one. */
+  /** The reason why snapd considers the snap broken, or null if it is not broken. */
   readonly brokenWhy: string | null;
 }
 
-export function parseSnapAnswer(parts: Parts): SnapAnswer | null {
-  const result = resultOf(parts, 'snapd-snap');
+export function parseSnapResponse(parts: ProbeParts): SnapDetails | null {
+  const result = parseSyncResult(parts, 'snapd-snap');
   if (!isRecord(result) || result['name'] !== 'lxd') return null;
-  return { heldUntil: timeIn(result, 'hold'), brokenWhy: textIn(result, 'broken') };
+  return { heldUntil: getTime(result, 'hold'), brokenWhy: getText(result, 'broken') };
 }

@@ -1,11 +1,12 @@
 /**
- * Tells a refusal by `sudo -n` from an exit of the command itself: both end with a code other than 0, and only standard error
- * says which. Wording, in the C locale, of sudo 1.8 and 1.9, of sudo-rs (up to 0.2.10 under its own name), and of `env` or the shells
- * dash, bash, BusyBox and zsh where there is no sudo at all: nothing ran there either.
+ * Distinguishes a refusal by `sudo -n` from a failure of the command itself. Both exit with a nonzero code, so only
+ * standard error tells them apart. The patterns cover the C-locale messages of sudo 1.8 and 1.9 and of sudo-rs (which
+ * uses its own name up to 0.2.10). They also cover the messages of `env`, dash, bash, BusyBox and zsh when sudo is not
+ * installed, because the command did not run in that case either.
  */
 
-/** After `sudo: `. */
-const SAYINGS = [
+/** Messages that follow the `sudo: ` prefix. */
+const SUDO_MESSAGES = [
   'a password is required\\s*$',
   'inter(?:active authentication|action) is required\\s*$',
   'authentication required but not attempted',
@@ -23,8 +24,8 @@ const SAYINGS = [
 ];
 
 const REFUSALS: readonly RegExp[] = [
-  // Also right behind a greeting that ends without a line end.
-  new RegExp(`sudo(?:-rs)?: (?:${SAYINGS.join('|')})`, 'im'),
+  // Not anchored, because the message can directly follow a login banner that has no trailing newline.
+  new RegExp(`sudo(?:-rs)?: (?:${SUDO_MESSAGES.join('|')})`, 'im'),
   /^(?:sudo(?:-rs)?: )?Sorry, user .{1,256} (?:may not run .{1,256} on|is not allowed to execute) /m,
   /^.{1,256} is not in the sudoers file\./m,
   /^env: [^\n]{0,32}'?sudo'?: No such file or directory\s*$/m,
@@ -32,7 +33,9 @@ const REFUSALS: readonly RegExp[] = [
   /^zsh:[^\n]{0,64}command not found: sudo\s*$/m,
 ];
 
-/** True when standard error shows that sudo did not run the command. False says nothing about who failed. */
+/**
+ * Returns true if standard error shows that sudo did not run the command. False does not prove that the command ran.
+ */
 export function isSudoRefusal(stderr: string): boolean {
   return REFUSALS.some((pattern) => pattern.test(stderr));
 }

@@ -1,17 +1,17 @@
 /**
- * Result tables in the three forms in which they come: LXD's `/internal/sql` JSON, the box that `lxd sql` draws, and CSV from
- * sqlite3. Owns the forms; what the columns mean is said elsewhere.
+ * Parses SQL results in three formats: JSON from LXD's `/internal/sql`, the ASCII tables of `lxd sql`, and CSV from
+ * sqlite3. The callers interpret the columns.
  */
 import { parseJson, isRecord } from '../../domain/common/json.ts';
 
 export type Cell = string | number | null;
 
-export interface Table {
+export interface ResultTable {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly Cell[])[];
 }
 
-const MOST_ROWS = 2000;
+const MAX_ROWS = 2000;
 
 function toCell(value: unknown): Cell {
   return typeof value === 'string' || typeof value === 'number' ? value : null;
@@ -21,38 +21,41 @@ function isList(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
 }
 
-function toTable(result: unknown): Table | null {
+function toTable(result: unknown): ResultTable | null {
   if (!isRecord(result)) return null;
   const { columns, rows } = result;
   if (!Array.isArray(columns) || !columns.every((name) => typeof name === 'string')) return null;
   const list = isList(rows) ? rows : [];
-  const whole = list.filter(isList).filter((row) => row.length === columns.length);
-  if (list.length > MOST_ROWS || whole.length !== list.length) return null;
-  return { columns, rows: whole.map((row) => row.map(toCell)) };
+  const validRows = list.filter(isList).filter((row) => row.length === columns.length);
+  if (list.length > MAX_ROWS || validRows.length !== list.length) return null;
+  return { columns, rows: validRows.map((row) => row.map(toCell)) };
 }
 
-function allTables(found: readonly (Table | null)[]): readonly Table[] | null {
-  const tables = found.filter((table) => table !== null);
-  return tables.length === found.length && tables.length > 0 ? tables : null;
+function allTables(candidates: readonly (ResultTable | null)[]): readonly ResultTable[] | null {
+  const tables = candidates.filter((table) => table !== null);
+  return tables.length === candidates.length && tables.length > 0 ? tables : null;
 }
 
-/** `{"metadata":{"Results":[{"columns":[…],"rows":[[…]]}]}}`. */
-export function parseSqlJson(text: string): readonly Table[] | null {
-  const answer = parseJson(text);
-  const metadata = isRecord(answer) ? answer['metadata'] : undefined;
+/** Parses a response of the form `{"metadata":{"Results":[{"columns":[…],"rows":[[…]]}]}}`. */
+export function parseSqlJson(text: string): readonly ResultTable[] | null {
+  const response = parseJson(text);
+  const metadata = isRecord(response) ? response['metadata'] : undefined;
   const results = isRecord(metadata) ? metadata['Results'] : undefined;
   return Array.isArray(results) ? allTables(results.map(toTable)) : null;
 }
 
-function boxCells(line: string): readonly string[] {
+function splitCells(line: string): readonly string[] {
   return line
     .slice(1, -1)
     .split('|')
     .map((cell) => cell.trim());
 }
 
-/** `+----+` borders, one header row, one row per line. A cell that holds a bar or a newline breaks the box: null, not a guess. */
-export function parseSqlBoxes(text: string): readonly Table[] | null {
+/**
+ * Parses ASCII tables with `+----+` borders, one header row and one row per line. Returns null rather than guessing if
+ * a cell contains a `|` or a newline.
+ */
+export function parseAsciiTables(text: string): readonly ResultTable[] | null {
   const lines = text.split('\n').map((line) => line.trim());
   const boxes: string[][] = [];
   let borders = 0;
@@ -68,15 +71,18 @@ export function parseSqlBoxes(text: string): readonly Table[] | null {
   if (borders % 3 !== 0) return null;
   return allTables(
     boxes.map(([header = '', ...body]) => {
-      const columns = boxCells(header);
-      const rows = body.map((line) => boxCells(line).map((cell) => (cell === '<nil>' ? null : cell)));
-      return rows.length <= MOST_ROWS && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
+      const columns = splitCells(header);
+      const rows = body.map((line) => splitCells(line).map((cell) => (cell === '<nil>' ? null : cell)));
+      return rows.length <= MAX_ROWS && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
     }),
   );
 }
 
-/** RFC 4180 as sqlite3 writes it, header first. Null when it is torn or its rows are of different widths. */
-export function parseCsv(text: string): Table | null {
+/**
+ * Parses RFC 4180 CSV with a header row, as sqlite3 writes it. Returns null if the input is malformed or the rows
+ * differ in length.
+ */
+export function parseCsv(text: string): ResultTable | null {
   const rows: string[][] = [];
   const pattern = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;
   let row: string[] = [];
@@ -89,7 +95,7 @@ export function parseCsv(text: string): Table | null {
     row = [];
   }
   const [columns, ...body] = rows;
-  if (columns === undefined || body.length > MOST_ROWS || !body.every((one) => one.length === columns.length))
+  if (columns === undefined || body.length > MAX_ROWS || !body.every((one) => one.length === columns.length))
     return null;
   return { columns, rows: body };
 }

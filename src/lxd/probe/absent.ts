@@ -1,4 +1,7 @@
-/** Ubuntu's `lxd-installer` puts a script named `lxd` on the path. It is not an LXD, and running it would install one. */
+/**
+ * `lxd_command` prints the path of `lxd`. It ignores the script of that name from Ubuntu's `lxd-installer`, which is
+ * not LXD and would install LXD if it ran.
+ */
 const LXD_COMMAND = `lxd_command() {
   path=$(command -v lxd) || return 0
   case $path in "$R/snap/"*) ;; *) head -c 4096 "$path" 2>/dev/null | grep -q lxd-installer && return 0 ;; esac
@@ -7,10 +10,11 @@ const LXD_COMMAND = `lxd_command() {
 `;
 
 /**
- * Probe, the short way out: where neither the snap's mount nor its data directory exists there is nothing of the LXD snap to read.
- * Says so with builtins alone, so that asking a host without LXD costs no more than reaching it. The clock is left unread.
+ * Probe section that exits early if neither the snap's mount point nor its data directory exists. It reports the
+ * absence with shell builtins, so that probing a host without LXD costs little more than connecting to it. It does not
+ * read the clock.
  */
-export const ABSENT_SCRIPT = `${LXD_COMMAND}if [ ! -e "$S" ] && [ ! -e "$C" ]; then
+export const NO_LXD_SCRIPT = `${LXD_COMMAND}if [ ! -e "$S" ] && [ ! -e "$C" ]; then
   found="lxd $(lxd_command)"
   printf 'lockstep-probe 1 %s -\\npart files 0 %s\\n%s\\n' "$N" "\${#found}" "$found"
   printf 'part processes 1 0\\n\\npart binaries 0 0\\n\\nend %s\\n' "$N"

@@ -1,14 +1,18 @@
 /**
- * Probe, which instances LXD will start when it becomes ready (canonical/lxd, `instanceShouldAutoStart`): those with `boot.autostart`, else
- * those whose last recorded state is running; never one that is protected from being started. A statement of its own, asked last: a
- * release whose tables differ must not cost the rest.
+ * Probe query for the instances that LXD will start when it becomes ready (canonical/lxd, `instanceShouldAutoStart`):
+ * those with `boot.autostart` enabled or, if that key is unset, those last recorded as running. Start-protected
+ * instances are excluded. The query is sent separately and last, so that a release with different tables does not make
+ * the other queries fail.
  */
 
-/** Read at most so many, and one more to know that there are more. */
-export const MOST_AUTOSTART = 300;
+/** The maximum number of instances to report. The query fetches one more to detect that the list is incomplete. */
+export const MAX_AUTOSTART_INSTANCES = 300;
 
-/** As LXD expands it: the instance's own value, else that of its last profile which has one. */
-function valueOf(key: string): string {
+/**
+ * Builds the SQL expression for an expanded config key, as LXD computes it: the instance's own value, or else the value
+ * from its last profile that sets the key.
+ */
+function buildConfigValueSql(key: string): string {
   return [
     `COALESCE((SELECT value FROM instances_config WHERE instance_id = instances.id AND key = '${key}'),`,
     `(SELECT profiles_config.value FROM instances_profiles JOIN profiles_config`,
@@ -18,16 +22,19 @@ function valueOf(key: string): string {
   ].join(' ');
 }
 
-const TRUE = `('true', '1', 'yes', 'on')`;
+const TRUE_VALUES = `('true', '1', 'yes', 'on')`;
 
-/** One line without double quotes: it goes into JSON and into a shell word. The first row is empty and always there. */
+/**
+ * The query is one line without double quotes, because it is embedded in JSON and in a shell argument. Its first row is
+ * always present and empty.
+ */
 export const AUTOSTART_SQL = [
   `SELECT '' AS member, '' AS project, '' AS name UNION ALL SELECT member, project, name FROM (`,
   `SELECT nodes.name AS member, projects.name AS project, instances.name AS name,`,
-  `${valueOf('boot.autostart')} AS autostart, ${valueOf('security.protection.start')} AS protected,`,
+  `${buildConfigValueSql('boot.autostart')} AS autostart, ${buildConfigValueSql('security.protection.start')} AS protected,`,
   `(SELECT value FROM instances_config WHERE instance_id = instances.id AND key = 'volatile.last_state.power') AS power`,
   `FROM instances JOIN nodes ON nodes.id = instances.node_id JOIN projects ON projects.id = instances.project_id`,
   `ORDER BY nodes.id, instances.name)`,
-  `WHERE LOWER(protected) NOT IN ${TRUE} AND (LOWER(autostart) IN ${TRUE} OR (autostart = '' AND power = 'RUNNING'))`,
-  `LIMIT ${String(MOST_AUTOSTART + 2)}`,
+  `WHERE LOWER(protected) NOT IN ${TRUE_VALUES} AND (LOWER(autostart) IN ${TRUE_VALUES} OR (autostart = '' AND power = 'RUNNING'))`,
+  `LIMIT ${String(MAX_AUTOSTART_INSTANCES + 2)}`,
 ].join(' ');

@@ -1,11 +1,15 @@
 /**
- * Probe, what stands in an lxd ELF binary, read without starting it: the API extension list and the schema versions. The list is
- * a Go slice: the first extension's name, the `{pointer, length}` entry that points to it, and the `{pointer, length, capacity}`
- * header that points to that entry. Every step must give exactly one answer; else the binary is left unmeasured, never guessed.
- * Functions leave the reason of a failure in `why`.
+ * Probe section that reads the API extension list and the schema versions from an lxd ELF binary without running it.
+ * The list is a Go slice, found in three steps: the name of the first extension, the `{pointer, length}` entry that
+ * points to that name, and the `{pointer, length, capacity}` header that points to that entry. If the search does not
+ * yield exactly one list, the binary is reported as unmeasured. A shell function that fails stores the reason in
+ * `$why`.
  */
 
-/** `word N`: the eight bytes of a number in hex, in the file's byte order. `numbers FILE AT LENGTH`: 64-bit numbers there. */
+/**
+ * `word N` prints a number as eight hex bytes in the file's byte order. `numbers FILE OFFSET LENGTH` prints the 64-bit
+ * numbers in that range of the file.
+ */
 const NUMBERS = `word() {
   hex=$(printf %016x "$1") bytes=
   while [ -n "$hex" ]; do
@@ -18,8 +22,9 @@ numbers() { timeout 2 od -An -v -tu8 "--endian=$order" -w16 -j "$2" -N "$3" "$1"
 `;
 
 /**
- * `seek FILE HEX…`: offsets of a byte string. grep splits at newline bytes, so where the string has one, newline changes places with
- * a byte that the string does not have, in both.
+ * `seek FILE HEX…` prints the offsets of a byte sequence. grep splits its input at newlines, so if the sequence
+ * contains a newline, that byte is swapped, in both the file and the pattern, with a byte that the sequence does not
+ * contain.
  */
 const SEEK = `seek() {
   file=$1 pattern= other=
@@ -40,8 +45,10 @@ const SEEK = `seek() {
 `;
 
 /**
- * ELF64, at a fixed address or position independent: linkers write the pointers of a Go binary in their place in both, and where one
- * leaves them to the relocations alone no list is found. Leaves `order` and `segments`, a list of `address,offset,size` of what is loaded. `address OFFSET` goes from a place in the file to its place in memory.
+ * `header FILE` parses an ELF64 header and sets `$order` (the byte order) and `$segments` (`address,offset,size` of
+ * each loaded segment). `address OFFSET` converts a file offset to a memory address. Both fixed-address and
+ * position-independent binaries work, because linkers write a Go binary's pointers in place. If a linker leaves them to
+ * relocations only, no list is found.
  */
 const HEADER = `header() {
   file=$1 why=not-elf
@@ -79,7 +86,10 @@ address() {
 }
 `;
 
-/** Exactly one list, of a believable length. Leaves `array` (place of its first entry), `count`, `schemas`. */
+/**
+ * `list` finds the API extension list and fails unless there is exactly one of plausible length. It sets `$array` (the
+ * file offset of the first entry), `$count` and `$schemas`.
+ */
 const LIST = `list() {
   file=$1 array= count= schemas= why=no-list
   timeout -k 1 5 grep -aobUE 'storage_zfs_remove_snapshots|INSERT INTO schema \\(version, updated_at\\) VALUES \\([0-9]+, strftime' "$file" >"$2.hits"
@@ -103,8 +113,9 @@ const LIST = `list() {
 `;
 
 /**
- * Where each name stands, then the bytes of all of them in the file's order, each once: 7 kB out of half a megabyte. No reader ends before
- * its writer: some versions of uutils' `tail` crash where theirs does, and the host reports that to its administrator.
+ * `names` outputs the offset and length of each extension name, then the bytes of all names once, in file order: about
+ * 7 kB out of a 500 kB range. No reader in the pipeline exits before its writer, because some versions of uutils `tail`
+ * crash on a closed pipe and the host reports the crash to its administrator.
  */
 const NAMES = `names() {
   file=$1 out=$2 low= high=0 cut= spots= base=0 end=0 shift0=0 why=entries
@@ -151,8 +162,9 @@ const MEASURE = `measure() {
 `;
 
 /**
- * Every kept revision, the current one first, a staged one, and the running daemon's own binary where it is another file. A key that Lockstep
- * already knows (revision, size, time and inode are as before) is listed and not read again.
+ * `binaries` measures the binary of each installed revision (the current one first), of the staged revision, and of the
+ * running daemon if that is a different file. A binary whose key (revision, size, mtime and inode) Lockstep already
+ * knows is listed but not read again.
  */
 const BINARIES = `binaries() {
   current=$(readlink "$S/current" 2>/dev/null)

@@ -1,37 +1,38 @@
 /**
- * Probe, the tables on disk, for a member whose daemon does not answer. LXD writes `db.bin` and `db.bin-wal` when its database
- * stops; the data may be in the second alone, and opening them in place would check them in and delete it. So both are copied
- * and the copy is opened. A failing start cuts the dump to nothing before it writes it anew: an empty one is looked at again for a
- * second at most. `.sync` is never asked for: without a leader it truncates both.
+ * Probe section that reads the database tables from disk if the daemon does not answer. LXD writes `db.bin` and
+ * `db.bin-wal` when its database stops. The data may be in the WAL only, and opening the files in place would
+ * checkpoint and delete it, so the probe opens a copy of both. A failing start truncates the dump before rewriting it,
+ * so an empty dump is retried for up to one second. The probe never requests `.sync`, which truncates both files if
+ * there is no leader.
  *
- * Most hosts have no sqlite3, but the snap brings its own. Outside of the snap's mounts it finds its libraries only through the loader
- * of the base that the snap is built on.
+ * Most hosts have no sqlite3, but the snap includes one. Outside the snap's mount namespace, that binary finds its
+ * libraries only through the dynamic loader of the base snap.
  */
 import { AUTOSTART_SQL } from './autostart.ts';
 import { ADDRESS_SQL, NODES_SQL, RAFT_SQL, SCHEMA_SQL, SETTINGS_SQL } from './daemon.ts';
 
-/** 256 MiB: above it the dump is left alone. */
-const LARGEST = 268435456;
+/** A database dump larger than this (256 MiB) is not copied. */
+const MAX_DUMP_BYTES = 268435456;
 
-function outputs(sections: readonly (readonly [string, string])[]): string {
+function buildSqliteInput(sections: readonly (readonly [string, string])[]): string {
   return `.headers on\n.mode csv\n${sections.map(([name, sql]) => `.output $T/${name}\n${sql};\n`).join('')}`;
 }
 
-const GLOBAL_SECTIONS = outputs([
+const GLOBAL_SECTIONS = buildSqliteInput([
   ['disk-nodes', NODES_SQL],
   ['disk-schema', SCHEMA_SQL],
   ['disk-settings', SETTINGS_SQL],
   ['disk-autostart', AUTOSTART_SQL],
 ]);
-const LOCAL_SECTIONS = outputs([
+const LOCAL_SECTIONS = buildSqliteInput([
   ['disk-raft', RAFT_SQL],
   ['disk-local-schema', SCHEMA_SQL],
   ['disk-address', ADDRESS_SQL],
 ]);
 
 /**
- * `find_sqlite` leaves the `loader` of the snap's own sqlite3 and its `libraries`; fails where there is none. The function `sqlite3`
- * tells `command -v` that the member has one.
+ * `find_sqlite` sets `$loader` and `$libraries` for the snap's own sqlite3, and fails if the snap has none. A shell
+ * function named `sqlite3` then makes `command -v sqlite3` succeed.
  */
 const SQLITE = `find_sqlite() {
   [ -x "$S/current/bin/sqlite3" ] && [ -r "$S/current/meta/snap.yaml" ] || return 1
@@ -78,7 +79,7 @@ dump() {
   stat -c '%n %s %.Y' $files >"$T/stat-$base" 2>"$T/stat-$base.err" || { echo 1 >"$T/stat-$base.rc"; return 0; }
   while read -r _ size _; do total=$((total + size)); done <"$T/stat-$base"
   rm -f "$T/copy/$base" "$T/copy/$base"-*
-  [ "$total" -le ${String(LARGEST)} ] || { echo 27 >"$T/stat-$base.rc"; return 0; }
+  [ "$total" -le ${String(MAX_DUMP_BYTES)} ] || { echo 27 >"$T/stat-$base.rc"; return 0; }
   timeout -k 1 4 cp -- $files "$T/copy/" 2>"$T/stat-$base.err" || { echo 1 >"$T/stat-$base.rc"; return 0; }
   stat -c '%n %s %.Y' $files >>"$T/stat-$base" 2>/dev/null
   echo 0 >"$T/stat-$base.rc"

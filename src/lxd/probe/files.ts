@@ -1,12 +1,12 @@
 /**
- * Probe, what lies on the disk and in the process table: left-over files, LXD's state file, sizes, log, instances, LXCFS.
- * Facts that a builtin can give cost no process.
+ * Probe section for the disk and the process table: leftover files, LXD's state file, sizes, the log, instances and
+ * LXCFS. It uses shell builtins where possible to avoid starting processes.
  */
 import { MEMBER_COMMANDS } from '../member-commands.ts';
 
 /**
- * Coarse filter for lines worth sending: each pattern of `data/log-patterns.json` that can stand in a log gets through
- * (a test holds them together).
+ * A coarse filter that selects the log lines to send. It must pass every line that a pattern in
+ * `data/log-patterns.json` can match in a log, and a test verifies this.
  */
 export const LOG_FILTER = [
   'level=(error|fatal|panic)',
@@ -56,8 +56,11 @@ export const LOG_FILTER = [
   'restart counter is',
 ].join('|');
 
-/** Matched per argument (`-z`); only the match is sent, so that an enormous argument costs nothing. */
-const PROCESSES = [
+/**
+ * Matched against each process argument (`grep -z`). Only the matching text is sent, so a huge argument does not
+ * inflate the output.
+ */
+const PROCESS_FILTER = [
   '^\\[lxc monitor\\] .{0,300}',
   '/common/lxd/(logs|run)/[^/]{1,200}/qemu\\.pid$',
   '^([^ ]{0,200}/)?lxcfs( |$)',
@@ -121,7 +124,7 @@ processes() {
   pid=; [ -r "$C/lxd.pid" ] && { read -r pid <"$C/lxd.pid" || :; }
   case $pid in ''|*[!0-9]*) pid=0 ;; esac
   own_processes
-  (cd "$P" 2>/dev/null && run processes 10 grep -aosHzE '${PROCESSES}' $own "$pid/environ")
+  (cd "$P" 2>/dev/null && run processes 10 grep -aosHzE '${PROCESS_FILTER}' $own "$pid/environ")
   started
 }
 logs() {

@@ -1,17 +1,21 @@
 /**
- * The frame of an answer, on the member's side: where each part is gathered, and how all of them are put into one output that
- * `parse/frame.ts` takes apart. Parts are added with `run NAME SECONDS COMMAND`; what a part prints can't pass for a frame.
+ * The member's side of the probe's output framing: collects each part in a temporary file, then concatenates all parts
+ * into the output that `parse/frame.ts` splits. `run NAME SECONDS COMMAND` adds a part. Parts are length-prefixed, so
+ * their contents cannot be mistaken for framing.
  */
 const NONCE_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
 
-/** The line that gives the answer its nonce. Throws on one that is none: that is a bug of the caller. */
-export function nonceLine(nonce: string): string {
+/** Builds the script line that sets the nonce. Throws on an invalid nonce, which is a bug in the caller. */
+export function buildNonceLine(nonce: string): string {
   if (!NONCE_PATTERN.test(nonce)) throw new Error('not a nonce');
   return `N='${nonce}'\n`;
 }
 
-/** A place for the answers that is gone at the end; in memory where possible, so that a full disk does not silence a member. */
-export const OPENING = `T=$(mktemp -d -p "$R/dev/shm" lockstep.XXXXXXXXXX 2>/dev/null) || T=$(mktemp -d) || exit 70
+/**
+ * Creates a temporary directory for the parts, removes it on exit, and defines `run`. The directory is in memory where
+ * possible, so that a member with a full disk can still be probed.
+ */
+export const FRAME_SETUP = `T=$(mktemp -d -p "$R/dev/shm" lockstep.XXXXXXXXXX 2>/dev/null) || T=$(mktemp -d) || exit 70
 trap 'rm -rf "$T"' EXIT
 trap 'exit 129' HUP
 trap 'exit 130' INT
@@ -24,13 +28,13 @@ run() {
 }
 `;
 
-/** When the parts began, by the member's clock and by its files. */
-export const BEGIN = `began=$(date +%s%N)
+/** Records the start time, both from the member's clock and as a file's modification time. */
+export const RECORD_START = `began=$(date +%s%N)
 : >"$T/began"
 `;
 
-/** One `stat` for all lengths and one `cat` for all bytes. */
-export const FRAME = `cd "$T" || exit 70
+/** Prints the framed output, with one `stat` call for all lengths and one `cat` call for all contents. */
+export const PRINT_FRAME = `cd "$T" || exit 70
 : >nothing
 : >ended
 echo >newline

@@ -1,9 +1,13 @@
 /**
- * Which processes are this host's own, and which of them is LXD's daemon. A container may run an LXD of its own, whose
- * processes look exactly the same from outside: its PID namespace tells it apart. Needed by the probe and by the stop verbs.
+ * Shell functions that find the host's own processes and, among them, the LXD daemon. A container may run a nested LXD
+ * whose processes look identical from the host and differ only in their PID namespace. Both the probe and the stop
+ * steps use these functions.
  */
 
-/** Leaves `own`: `PID/cmdline` of each process of this PID namespace, relative to `$P`. A place without namespaces counts as own. */
+/**
+ * `own_processes` sets `$own` to the `PID/cmdline` path, relative to `$P`, of each process in this PID namespace. A
+ * process without a namespace entry is included.
+ */
 export const OWN_PROCESSES = `own_processes() {
   own=
   for entry in "$P"/[0-9]*; do
@@ -13,11 +17,12 @@ export const OWN_PROCESSES = `own_processes() {
 `;
 
 /**
- * `is_lxd EXE`: that link is a binary of the lxd snap, of a revision that is kept or of one that is gone.
- * `daemons`: pids of LXD daemons. Their children (`lxd fork…`, monitors) run the same binary; the log file's argument tells. Fails if
- * the process table could not be searched. grep exits with 2 when a process ends meanwhile, which is no failure.
+ * `is_lxd EXE` tests whether the link points to a binary of the LXD snap, from an installed or a removed revision.
+ * `daemons` prints the PIDs of the LXD daemons. Their children (`lxd fork…`, monitors) run the same binary, so the
+ * `--logfile` argument identifies a daemon. The function fails if the process table cannot be searched. Exit code 2
+ * from grep only means that a process exited during the search.
  */
-export const DAEMONS = `is_lxd() {
+export const FIND_DAEMONS = `is_lxd() {
   for binary in "$S"/*/sbin/lxd "$S"/*/bin/lxd "$C/lxd.debug"; do [ "$1" -ef "$binary" ] && return 0; done
   case $(readlink "$1") in */lxd/*/sbin/lxd|*/lxd/*/bin/lxd|*/lxd/*/sbin/lxd' (deleted)'|*/lxd/*/bin/lxd' (deleted)') return 0 ;; esac
   return 1

@@ -1,7 +1,8 @@
 /**
- * The opening that every text for a member shares: locale, path, and the variables for LXD's places. Every absolute path hangs
- * on `R`, which is LOCKSTEP_ROOT: empty on a real member; a rehearsal member sets it to its own directory, with stand-ins
- * first in PATH. `P` is the process table: a rehearsal provides `proc/PID/{exe,cmdline,environ}` files for its simulated daemon.
+ * The prologue of every member script, for probes and steps alike. It sets the locale, PATH and the variables for LXD's
+ * paths. Every absolute path is prefixed with `$R` (LOCKSTEP_ROOT), which is empty on a real member. A simulated member
+ * sets it to its own directory and puts fake tools first in PATH. `$P` is the process table, where the simulator
+ * provides `proc/PID/{exe,cmdline,environ}` for its daemon.
  */
 export const PROLOGUE = `set -u
 LC_ALL=C; export LC_ALL
@@ -16,7 +17,7 @@ S="$R/snap/lxd"
 P="$R/proc"
 `;
 
-/** The unit of LXD's daemon. */
-export const UNIT = 'snap.lxd.daemon.service';
-/** By which it is started. */
+/** The systemd service of the LXD daemon. */
+export const SERVICE_UNIT = 'snap.lxd.daemon.service';
+/** The systemd socket that activates the LXD daemon. */
 export const SOCKET_UNIT = 'snap.lxd.daemon.unix.socket';

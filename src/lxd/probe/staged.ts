@@ -1,19 +1,23 @@
 /**
- * Probe, what is staged for an upgrade. A member where nothing is pays with three tests of a builtin. `staged` is written last and whole, so
- * that what lies beside it without it counts for nothing.
+ * Probe section that reports what is staged for an upgrade. If nothing is staged, it costs only three builtin file
+ * tests. Staging writes the `staged` file last and atomically, so the other files in the directory are ignored until it
+ * exists.
  */
 
-/** Root's alone. Holds `lxd_N.snap` and `lxd_N.assert`, what was read of them in `read/`, and `staged`. */
-export const UPGRADE_FOLDER = '$R/var/lib/lockstep/upgrade';
+/**
+ * The staging directory, accessible only to root. It holds `lxd_N.snap`, `lxd_N.assert`, the files extracted from the
+ * snap in `read/`, and `staged`.
+ */
+export const STAGING_DIR = '$R/var/lib/lockstep/upgrade';
 
-/** Reopens the snap store that an upgrade closed. */
+/** The systemd timer that unblocks snap store access after an upgrade has blocked it. */
 export const STORE_TIMER = 'lockstep-store.timer';
-export const UNIT_FOLDER = '$R/etc/systemd/system';
+export const SYSTEMD_UNIT_DIR = '$R/etc/systemd/system';
 
-/** `next_binary` leaves the staged `next` revision and its binary in `file`; fails where there is none. */
-export const STAGED_SCRIPT = `G="${UPGRADE_FOLDER}"
+/** `next_binary` sets `$next` to the staged revision and `$file` to its lxd binary. It fails if nothing is staged. */
+export const STAGED_SCRIPT = `G="${STAGING_DIR}"
 staged() {
-  if [ -f "${UNIT_FOLDER}/${STORE_TIMER}" ]; then run store-timer 2 head -c 4096 "${UNIT_FOLDER}/${STORE_TIMER}"; fi
+  if [ -f "${SYSTEMD_UNIT_DIR}/${STORE_TIMER}" ]; then run store-timer 2 head -c 4096 "${SYSTEMD_UNIT_DIR}/${STORE_TIMER}"; fi
   if [ -f "\${G%/*}/cohort" ]; then run cohort-due 2 head -c 0 "\${G%/*}/cohort"; fi
   [ -f "$G/staged" ] || return 0
   run staged 2 head -c 4096 "$G/staged"

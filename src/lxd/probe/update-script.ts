@@ -1,27 +1,31 @@
 /**
- * The text that asks a member what the store offers it: `snap refresh --list`, in the frame of a probe. A text of its own, since
- * snapd asks the store over the network for it: it may take long or fail, and the probe must not wait for that. It only reads.
+ * Read-only scripts that ask a member which updates the snap store has, using the probe's output framing. They are
+ * separate from the probe because snapd contacts the snap store over the network, which may be slow or fail, and the
+ * probe must not wait for that.
  */
-import { BEGIN, FRAME, nonceLine, OPENING } from './frame.ts';
+import { RECORD_START, PRINT_FRAME, buildNonceLine, FRAME_SETUP } from './frame.ts';
 import { PROLOGUE } from './prologue.ts';
 
-/** Upper bound on the member, in seconds; snap itself would wait for two minutes. */
-export const OFFER_S = 30;
+/** The timeout on the member, in seconds. On its own, `snap` would wait for two minutes. */
+export const UPDATE_CHECK_TIMEOUT_S = 30;
 
-const RUN = `run offer ${String(OFFER_S)} snap refresh --list &
+const LIST_UPDATES = `run offer ${String(UPDATE_CHECK_TIMEOUT_S)} snap refresh --list &
 wait
 `;
 
-const CHANNELS = `run channels ${String(OFFER_S)} snap info lxd &
+const LIST_CHANNELS = `run channels ${String(UPDATE_CHECK_TIMEOUT_S)} snap info lxd &
 wait
 `;
 
-/** The same for what each channel has. */
+/** Builds the script that lists the revision in each channel (`snap info lxd`). */
 export function compileChannels(nonce: string): string {
-  return [PROLOGUE, nonceLine(nonce), OPENING, BEGIN, CHANNELS, FRAME].join('');
+  return [PROLOGUE, buildNonceLine(nonce), FRAME_SETUP, RECORD_START, LIST_CHANNELS, PRINT_FRAME].join('');
 }
 
-/** `nonce` is unique per question. Throws on one that is none: that is a bug of the caller. */
-export function compileOffer(nonce: string): string {
-  return [PROLOGUE, nonceLine(nonce), OPENING, BEGIN, RUN, FRAME].join('');
+/**
+ * Builds the script that checks for an update (`snap refresh --list`). `nonce` must be unique for each request. Throws
+ * on an invalid nonce, which is a bug in the caller.
+ */
+export function compileUpdateCheck(nonce: string): string {
+  return [PROLOGUE, buildNonceLine(nonce), FRAME_SETUP, RECORD_START, LIST_UPDATES, PRINT_FRAME].join('');
 }

@@ -1,11 +1,17 @@
-/** Where the backup of a run lies on its member, and how it is known to be whole. */
+/** The location of a run's database backup on a member, and its integrity check. */
 import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 
-/** Removing the snap removes everything below its data, LXD's database and the backups of it: each has a second name here. */
-export const OUTSIDE = '$R/var/backups/lockstep';
+/**
+ * Each backup has a second hard link here, because removing the snap deletes its data directory, including LXD's
+ * database and the backups.
+ */
+export const EXTERNAL_BACKUP_DIR = '$R/var/backups/lockstep';
 
-/** Leaves `folder`, and `whole`: size and hash of that run's copy are those that were written down when it was made. */
-export function wholeBackup(run: RunId): string {
+/**
+ * Builds a fragment that sets `$folder` to the run's backup directory and defines `whole`, which tests that the archive
+ * still has the size and hash recorded at creation.
+ */
+export function buildBackupCheck(run: RunId): string {
   if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
   return `folder="$C/lockstep/${run}"
 whole() {

@@ -1,15 +1,23 @@
 /**
- * How a step's text is built: `timeout` around one `sh` that gets the body on its standard input, so that what a person approves
- * reads as it runs, without a layer of quoting. Owns the result line and the exit codes; the verbs are in `../verbs`.
+ * The script builder. `shell/` holds this builder, the fragments that several steps share, and the lease and pruning
+ * scripts. The step types are in `../steps/`, one per file, and the read-only probe is in `../probe/`.
+ *
+ * A script is one `sh` under `timeout` that reads the body from standard input, so the approver reads exactly what
+ * runs, without a layer of quoting. This file also defines the result line and the exit codes. There is no general
+ * shell escaping: each builder validates the values that it interpolates.
  */
-import { PROLOGUE, UNIT } from '../probe/prologue.ts';
-import { DAEMONS, OWN_PROCESSES } from '../probe/processes.ts';
+import { PROLOGUE, SERVICE_UNIT } from '../probe/prologue.ts';
+import { FIND_DAEMONS, OWN_PROCESSES } from '../probe/processes.ts';
 
 /**
- * Exit codes of step texts. 124 and 137 come from `timeout`: the step was cut off and nothing is known. So does 125 where `timeout` is
- * that of uutils up to 0.7, for a command that ends at the first signal.
- * `already`: it was so before, nothing was done. `refused`: a precondition does not hold, nothing was done.
- * `foreign`: a patch file that is not this run's. `waiting`: what was waited for has not happened yet.
+ * The exit codes of step scripts.
+ * `already`: the target state already held, and nothing was changed.
+ * `refused`: a precondition failed, and nothing was changed.
+ * `foreign`: a file, such as a patch file, does not belong to this run.
+ * `waiting`: the awaited condition has not been met yet.
+ *
+ * Codes 124 and 137 come from `timeout` and mean that the outcome is unknown. The `timeout` of uutils up to 0.7 also
+ * exits with 125 if the command ends at the first signal.
  */
 export const EXIT_CODES = { done: 0, already: 3, refused: 4, failed: 5, foreign: 6, waiting: 7 } as const;
 
@@ -28,12 +36,12 @@ waiting() { finish ${String(EXIT_CODES.waiting)} waiting "$@"; }
 first_line() { line=; [ -f "$1" ] && { IFS= read -r line <"$1" || :; }; printf '%s' "$line"; }
 `;
 
-/** Sorted by what needs what; a body names those that it uses. */
+/** Groups of shell functions, in dependency order. A script body lists the groups that it needs in `uses`. */
 const LIBRARY = {
-  processes: `${OWN_PROCESSES}${DAEMONS}no_daemon() { left=$(daemons) || failed reason=processes; [ -z "$left" ]; }
+  processes: `${OWN_PROCESSES}${FIND_DAEMONS}no_daemon() { left=$(daemons) || failed reason=processes; [ -z "$left" ]; }
 `,
   state: `active_state() {
-  shown=$(timeout -k 1 5 systemctl show ${UNIT} --property=ActiveState) || return 1
+  shown=$(timeout -k 1 5 systemctl show ${SERVICE_UNIT} --property=ActiveState) || return 1
   state=
   while IFS== read -r key value; do [ "$key" = ActiveState ] && state=$value; done <<SHOWN
 $shown
@@ -51,7 +59,10 @@ lxcfs_pid() {
   if [ -e "$P/$pid" ]; then echo "$pid"; else echo none; fi
 }
 `,
-  /** `ask_ready` exits with 0 for ready, 1 for known not to be, 2 for unknown: an overloaded LXD that serves also misses a time limit. */
+  /**
+   * `ask_ready` returns 0 if LXD is ready, 1 if it is known not to be, and 2 if unknown. A timeout counts as unknown,
+   * because an online but overloaded LXD also times out.
+   */
   ready: `is_ready() { active_state && [ "$state" = active ] && ask_ready; }
 is_not_ready() { active_state && { [ "$state" != active ] || answers_not_ready; }; }
 answers_not_ready() { ask_ready; [ $? = 1 ]; }
@@ -79,7 +90,7 @@ stop_activation() {
   each_of stop snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket snap.lxd.user-daemon.service
 }
 start_all() {
-  each_of 'start --no-block' snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket ${UNIT}
+  each_of 'start --no-block' snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket ${SERVICE_UNIT}
 }
 activation_is_off() {
   for unit in snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket; do
@@ -125,23 +136,23 @@ ask_sql() {
 
 export type LibraryPart = keyof typeof LIBRARY;
 
-export interface StepText {
-  /** First word of the result line after `lockstep-result`. */
+export interface ScriptSpec {
+  /** Identifies the script in its result line, where it follows `lockstep-result`. */
   readonly kind: string;
-  /** Upper bound in s for the whole text. */
+  /** The timeout for the whole script, in seconds. */
   readonly seconds: number;
   readonly uses: readonly LibraryPart[];
-  /** Must end in one of the `finish` functions; reads nothing from standard input. */
+  /** The script body. It must end by calling one of the `finish` functions and must not read standard input. */
   readonly body: string;
 }
 
-/** What one verb says or asks; `buildText` makes the text of it. */
-export type Body = Pick<StepText, 'uses' | 'body'>;
+/** The part of a script that a step type supplies. `buildMemberScript` turns it into a complete script. */
+export type ScriptBody = Pick<ScriptSpec, 'uses' | 'body'>;
 
-const ORDER: readonly LibraryPart[] = ['processes', 'state', 'ready', 'units', 'patch', 'sql'];
+const LIBRARY_ORDER: readonly LibraryPart[] = ['processes', 'state', 'ready', 'units', 'patch', 'sql'];
 
-export function buildText({ kind, seconds, uses, body }: StepText): string {
-  const parts = ORDER.filter((name) => uses.includes(name)).map((name) => LIBRARY[name]);
+export function buildMemberScript({ kind, seconds, uses, body }: ScriptSpec): string {
+  const parts = LIBRARY_ORDER.filter((name) => uses.includes(name)).map((name) => LIBRARY[name]);
   return [
     `timeout -k 5 ${String(seconds)} sh -s <<'LOCKSTEP'\n`,
     PROLOGUE,
@@ -153,21 +164,24 @@ export function buildText({ kind, seconds, uses, body }: StepText): string {
   ].join('');
 }
 
-/** A number that goes into a text. Throws on anything but a whole one within bounds: that is a bug of the caller. */
-export function wholeNumber(value: number, least: number, most: number): string {
-  if (!Number.isSafeInteger(value) || value < least || value > most)
-    throw new Error(`not in ${String(least)}..${String(most)}`);
+/**
+ * Formats an integer for use in a script. Throws unless it is a safe integer within the bounds, since anything else is
+ * a bug in the caller.
+ */
+export function formatBoundedInt(value: number, min: number, max: number): string {
+  if (!Number.isSafeInteger(value) || value < min || value > max)
+    throw new Error(`not in ${String(min)}..${String(max)}`);
   return String(value);
 }
 
-const LONGEST_WAIT_S = 7200;
+const MAX_WAIT_S = 7200;
 
-/** How long a text itself waits, in s. */
-export function waitText(seconds: number): string {
-  return wholeNumber(seconds, 1, LONGEST_WAIT_S);
+/** Validates and formats the number of seconds that a script waits. */
+export function formatWaitSeconds(seconds: number): string {
+  return formatBoundedInt(seconds, 1, MAX_WAIT_S);
 }
 
-/** A member's name as the value of a URL parameter. It has no character that means something to a shell. */
-export function targetText(name: string): string {
-  return encodeURIComponent(name).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
+/** Encodes a member name as a URL parameter value that contains no shell metacharacters. */
+export function encodeTarget(name: string): string {
+  return encodeURIComponent(name).replace(/[!'()*~]/g, (char) => `%${char.charCodeAt(0).toString(16)}`);
 }

@@ -1,13 +1,16 @@
 /**
- * How a revision of the snap comes onto a member as a file, with its assertions. One that snapd still keeps is taken from there. Else the
- * store is asked: by `snap download`, which goes past snapd and its settings, or by snapd itself where one of its proxies is set, as with an
- * Enterprise Store, and where `snap download` fails: snapd may have a proxy in its own environment. Both go on where they were cut off.
+ * Shell functions that fetch a snap revision and its assertions onto a member. A revision that snapd still has on disk
+ * is taken from there. Otherwise `snap download` fetches it from the snap store, bypassing snapd and its settings.
+ * snapd's own download API is used instead if snapd has a proxy configured (as with an Enterprise Store), or if `snap
+ * download` fails, because snapd may have a proxy in its environment. Both methods resume an interrupted download.
  */
 
-/** A download that fails by the network is asked for again this often. */
-const DOWNLOADS = 3;
+/** The number of attempts for each download method. */
+const MAX_DOWNLOAD_ATTEMPTS = 3;
 
-/** `download COMMAND…` runs it until it ends, or until the file `cancel` appears. Leaves its exit `code`. */
+/**
+ * `download COMMAND…` runs the command until it exits or the `cancel` file appears. It stores the exit code in `$code`.
+ */
 const DOWNLOAD = `download() {
   "$@" &
   child=$!
@@ -35,8 +38,10 @@ by_snap() {
 `;
 
 /**
- * snapd's answer is the file itself (snapd, daemon/api_download.go). To go on after a break it wants the token that came with the first
- * headers, and a `Range` header: curl's own `-C` would resume the upload of the request body. The assertion is asked for by the file's hash: the hex digits of the headers as base64url. The others came with the installed snap.
+ * `by_snapd` downloads through snapd, whose response body is the snap file (snapd, daemon/api_download.go). Resuming
+ * requires the token from the first response's headers and a `Range` header, because curl's `-C` would resume the
+ * upload of the request body instead. The revision assertion is then requested by the file's hash, converted from hex
+ * to base64url. The other assertions came with the installed snap.
  */
 const BY_SNAPD = `snapd_download() {
   exec curl -q -sS -f --unix-socket "$R/run/snapd.socket" -H 'Content-Type: application/json' -H "Range:$range" -D "$heads" \\
@@ -73,7 +78,7 @@ by_snapd() {
 }
 `;
 
-/** `fetch` leaves the `file`. */
+/** `fetch` places the wanted revision at `$file`. */
 export const FETCH_SNAP = `${DOWNLOAD}${BY_SNAP}${BY_SNAPD}fetch() {
   [ -s "$file" ] && { [ -s "$folder/lxd_$wanted.assert" ] || [ -e "$snaps/lxd_$wanted.snap" ]; } && return
   if [ -s "$snaps/lxd_$wanted.snap" ]; then
@@ -88,7 +93,7 @@ export const FETCH_SNAP = `${DOWNLOAD}${BY_SNAP}${BY_SNAPD}fetch() {
   fi
   while ! $how; do
     tries=$((tries + 1))
-    if [ "$tries" -ge ${String(DOWNLOADS)} ]; then
+    if [ "$tries" -ge ${String(MAX_DOWNLOAD_ATTEMPTS)} ]; then
       [ "$how" = by_snap ] && [ -e "$R/run/snapd.socket" ] && command -v curl >/dev/null || failed reason=download code=$code
       how=by_snapd tries=0
       rm -f "$file.partial"

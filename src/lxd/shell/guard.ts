@@ -1,21 +1,27 @@
-/** What every statement is guarded by: the rows and counts that were read, and a deadline, so that a forgotten one does nothing. */
+/**
+ * Shared by the steps that patch LXD's database. Every SQL statement is guarded by the row IDs and API extension counts
+ * that were observed, and by a deadline, so that a forgotten statement has no effect.
+ */
 import type { PatchParams } from '../../domain/plan/step.ts';
-import { wholeNumber } from './build.ts';
+import { formatBoundedInt } from './build.ts';
 
-export const LONGEST_LIFE_S = 900;
-/** Ends every statement; the second, in Unix time, follows. */
-export const DEADLINE = `AND CAST(strftime('%s','now') AS INTEGER) <`;
+export const MAX_PATCH_TTL_S = 900;
+/** The last clause of every statement. The caller appends the deadline in Unix seconds. */
+export const DEADLINE_CLAUSE = `AND CAST(strftime('%s','now') AS INTEGER) <`;
 
-function numberList(values: readonly number[], most: number): string {
+function formatIntList(values: readonly number[], max: number): string {
   if (values.length === 0 || values.length > 1000) throw new Error('a guard needs values');
-  return values.map((value) => wholeNumber(value, 1, most)).join(',');
+  return values.map((value) => formatBoundedInt(value, 1, max)).join(',');
 }
 
-/** What must hold of a row for it to be changed: schema, id, and one of the counts that were read. */
-export function guardOf(patch: PatchParams): string {
+/**
+ * Builds the SQL condition that a row must meet to be updated: the observed schema version, row ID and API extension
+ * count.
+ */
+export function buildRowCondition(patch: PatchParams): string {
   return [
-    `schema=${wholeNumber(patch.schema, 1, 99_999)}`,
-    `AND id IN (${numberList(patch.rowIds, 999_999_999)})`,
-    `AND api_extensions IN (${numberList(patch.oldCounts, 99_999)})`,
+    `schema=${formatBoundedInt(patch.schema, 1, 99_999)}`,
+    `AND id IN (${formatIntList(patch.rowIds, 999_999_999)})`,
+    `AND api_extensions IN (${formatIntList(patch.oldCounts, 99_999)})`,
   ].join(' ');
 }

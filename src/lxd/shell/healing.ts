@@ -1,23 +1,24 @@
 /**
- * `cluster.healing_threshold` of a cluster that serves: to 0 and back, by LXD's own API. SQL would not do: each daemon decides by
- * the copy in its memory, which only the API renews. LXD takes the change back when a member can't be told of it, so its answer
- * counts, and afterwards both the row and this daemon's copy. A release without the extension `cluster_healing` has no copy: there
- * the row is all.
+ * Sets `cluster.healing_threshold` to 0 and back on an online cluster, through LXD's API. SQL alone would not work,
+ * because each daemon uses an in-memory copy that only the API updates. LXD reverts the change if it cannot notify a
+ * member, so the script checks the response and then both the database row and the local daemon's copy. A release
+ * without the `cluster_healing` API extension has no in-memory copy, so only the row matters there.
  */
-import { wholeNumber, type Body, type LibraryPart } from './build.ts';
+import { formatBoundedInt, type ScriptBody, type LibraryPart } from './build.ts';
 
 const KEY = 'cluster.healing_threshold';
 const USES: readonly LibraryPart[] = ['state', 'ready', 'sql'];
-const LONGEST_S = 999_999_999;
+const MAX_THRESHOLD_S = 999_999_999;
 
-export function thresholdText(seconds: number): string {
-  return wholeNumber(seconds, 1, LONGEST_S);
+export function formatThreshold(seconds: number): string {
+  return formatBoundedInt(seconds, 1, MAX_THRESHOLD_S);
 }
 
 /**
- * `survey` leaves in `row` and in `copy`: `from`, `to`, or `other`. No row and no line mean 0. The daemon shows its copy in `/1.0`.
+ * Defines `survey`, which sets `$row` (the database value) and `$copy` (the daemon's in-memory value, from `/1.0`) to
+ * `from`, `to` or `other`. A missing value counts as 0.
  */
-function survey(from: string, to: string): string {
+function buildSurvey(from: string, to: string): string {
   return `from=${from} to=${to} setting=${KEY}
 name_of() { case $1 in "$from") echo from ;; "$to") echo to ;; *) echo other ;; esac; }
 survey() {
@@ -51,7 +52,7 @@ ask_server() {
 `;
 }
 
-/** `change` leaves LXD's words in `said`; fails when there were none. */
+/** `change` sends the PATCH request and stores LXD's response in `$said`. It fails if there is no response. */
 const CHANGE = `change() {
   wanted="{\\"config\\":{\\"$setting\\":\\"$to\\"}}"
   if command -v curl >/dev/null; then
@@ -64,10 +65,10 @@ const CHANGE = `change() {
 }
 `;
 
-export function setHealing(from: string, to: string): Body {
+export function buildSetHealingScript(from: string, to: string): ScriptBody {
   return {
     uses: USES,
-    body: `${survey(from, to)}${CHANGE}is_ready || refused reason=not-serving
+    body: `${buildSurvey(from, to)}${CHANGE}is_ready || refused reason=not-serving
 for try in 1 2 3; do
   survey || failed reason=read
   if [ "$row" = to ] && [ "$copy" = to ]; then
@@ -88,10 +89,10 @@ failed reason=not-taken row=$row copy=$copy
   };
 }
 
-export function lookAtHealing(from: string, to: string): Body {
+export function buildHealingCheck(from: string, to: string): ScriptBody {
   return {
     uses: USES,
-    body: `${survey(from, to)}is_ready || finish 0 unknown reason=not-serving
+    body: `${buildSurvey(from, to)}is_ready || finish 0 unknown reason=not-serving
 survey || finish 0 unknown reason=read
 [ "$row" = to ] && [ "$copy" = to ] && finish_done
 [ "$row" = from ] && finish 0 not-done copy=$copy

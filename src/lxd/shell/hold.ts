@@ -1,5 +1,8 @@
-/** Whether refreshes are held. A hold that was there before is never replaced nor released: a file, `mark`, says that one is ours. */
-export const HELD = `mark="$C/lockstep/hold"
+/**
+ * Sets `$held` to 0 if refreshes of the LXD snap are held, 1 if not, and 2 if unknown. The file `$mark` records that
+ * Lockstep placed the hold, so that an existing hold is never replaced or released.
+ */
+export const READ_REFRESH_HOLD = `mark="$C/lockstep/hold"
 is_held() {
   table=$(timeout -k 1 15 snap list lxd) || return 2
   while read -r name _ _ _ _ notes; do

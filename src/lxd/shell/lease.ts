@@ -1,52 +1,62 @@
 /**
- * The marker on a member: which installation of Lockstep works on it, in which run, and until when. Owns its place, its one line and
- * its three verbs. It lies outside LXD's database directory, root's alone. Writing happens under `flock` on its folder, so that of
- * two that find an expired one exactly one takes it; the kernel lets the lock go when a text is killed. Deadlines are written and
- * judged on the member's own clock: what clocks elsewhere say plays no part.
+ * Scripts that acquire, release and inspect the lock file on a member. Its single line records which Lockstep
+ * installation is working on the member, for which run, and until when. The file is named `marker`, is outside LXD's
+ * database directory, and is accessible only to root. Writers hold `flock` on its directory, so only one of two
+ * competing runs takes over an expired lock, and the kernel releases the `flock` if a script is killed. Deadlines are
+ * written and compared on the member's clock only.
  *
- * Beside it lies what the run had planned, for whoever has to take over from an installation that is gone. Every text that changes a
- * member begins with a look at the marker, so that who lost it, and does not know yet, changes nothing.
+ * A second file records the run's plan, for anyone who must take over from a lost installation. Every script that
+ * changes a member checks the lock file first, so a run that has lost its lease without noticing changes nothing.
  */
-import { patchMark, requireRunId, RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
+import { buildPatchHeader, requireRunId, RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 import { STRATEGIES, type Strategy } from '../../domain/strategies/index.ts';
-import { buildText, EXIT_CODES, wholeNumber } from './build.ts';
+import { buildMemberScript, EXIT_CODES, formatBoundedInt } from './build.ts';
 
-export interface MarkerOwner {
-  /** `[A-Za-z0-9.-]{1,64}`. */
+export interface LockOwner {
+  /** The installation ID. Must match `[A-Za-z0-9.-]{1,64}`. */
   readonly installation: string;
   readonly run: RunId;
 }
 
-export interface MarkerClaim extends MarkerOwner {
-  /** Who asked for the run, for whoever is refused. Anything; written as one word. */
+export interface LockClaim extends LockOwner {
+  /**
+   * The requester of the run, shown to anyone whom the lock blocks. Any string is accepted and is sanitized to a single
+   * token.
+   */
   readonly by: string;
-  /** Life in s from now on the member's clock, at most 6 h. */
-  readonly lifeS: number;
-  /** A run of the same installation that is known to have ended: its marker gives way before its deadline. */
+  /** The lease TTL in seconds, counted on the member's clock. At most 6 hours. */
+  readonly ttlS: number;
+  /** A run of the same installation that is known to have ended. Its lock may be replaced before it expires. */
   readonly replaces: RunId | null;
-  /** Only extend the run's own unexpired marker. Refused as `marker-gone` if there is none. */
+  /** Only extend this run's own unexpired lock. If there is none, the script refuses with `marker-gone`. */
   readonly renewOnly?: boolean;
-  /** Runs of other installations that a person decided to take over from: their markers give way before their deadlines. */
-  readonly outranks?: readonly MarkerOwner[];
-  /** For whoever may have to take over from this run. */
+  /**
+   * Runs of other installations that an operator decided to take over. Their locks may be replaced before they expire.
+   */
+  readonly outranks?: readonly LockOwner[];
+  /** A summary of the plan, saved on the member for anyone who has to take over from this run. */
   readonly planned?: { readonly strategy: Strategy; readonly healingS: number | null };
 }
 
-/** Result kinds of the texts. */
-export const TAKE_MARKER = 'take-marker';
-export const DROP_MARKER = 'drop-marker';
-export const READ_TRACES = 'read-traces';
+/** The result kinds of the lease scripts. */
+export const ACQUIRE_LOCK_KIND = 'take-marker';
+export const RELEASE_LOCK_KIND = 'drop-marker';
+export const READ_LEFTOVERS_KIND = 'read-traces';
 
-export const LONGEST_MARKER_S = 21_600;
+export const MAX_LOCK_TTL_S = 21_600;
 const INSTALLATION_PATTERN = /^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$/;
-const SECONDS = 15;
-/** A deadline further ahead than any run's, in s: a clock that was wrong, or not our writing. */
-const IMPLAUSIBLE_S = 86_400;
+const TIMEOUT_S = 15;
+/**
+ * A deadline more than this many seconds ahead is invalid: either the clock was wrong or Lockstep did not write the
+ * file.
+ */
+const MAX_DEADLINE_AHEAD_S = 86_400;
 
 /**
- * Leaves `there` (no, yes, damaged) and the fields of a marker that is there. Nothing that does not match exactly is believed.
+ * `holds` parses the lock file into its fields and sets `$there` to `no`, `yes` or `damaged`. A file that does not
+ * match the format exactly is damaged.
  */
-const HOLDS = `holds() {
+const READ_LOCK = `holds() {
   there=no inst= holder= until= since= by=
   { [ -e "$marker" ] || [ -L "$marker" ]; } || return 0
   there=damaged
@@ -57,75 +67,81 @@ const HOLDS = `holds() {
   case $holder in r[0-9a-z][0-9a-z][0-9a-z][0-9a-z][0-9a-z][0-9a-z]) ;; *) return 0 ;; esac
   case $until in ''|*[!0-9]*|?????????????*) return 0 ;; esac
   case $by in ''|*[!A-Za-z0-9@._:+-]*) return 0 ;; esac
-  [ "$until" -le $((now + ${String(IMPLAUSIBLE_S)})) ] || return 0
+  [ "$until" -le $((now + ${String(MAX_DEADLINE_AHEAD_S)})) ] || return 0
   there=yes
 }
 `;
 
-const OPENING = `[ -d "$C" ] || refused reason=no-lxd
+const LOCK_SETUP = `[ -d "$C" ] || refused reason=no-lxd
 folder="$C/lockstep" marker="$C/lockstep/marker"
 command -v flock >/dev/null || refused reason=no-flock
 now=$(date +%s)
 case $now in ''|*[!0-9]*) failed reason=clock ;; esac
 `;
 
-function places({ installation, run }: MarkerOwner): string {
+function buildOwnerSetup({ installation, run }: LockOwner): string {
   if (!INSTALLATION_PATTERN.test(installation)) throw new Error('not an installation');
   if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
-  return `${OPENING}${HOLDS}me=${installation} run=${run}
+  return `${LOCK_SETUP}${READ_LOCK}me=${installation} run=${run}
 own() { [ "$there" = yes ] && [ "$inst" = "$me" ] && [ "$holder" = "$run" ]; }
 `;
 }
 
-function outranked(owners: readonly MarkerOwner[]): string {
+function buildPreemptionTest(owners: readonly LockOwner[]): string {
   if (owners.length === 0) return 'outranked() { return 1; }\n';
-  const known = owners.map(({ installation, run }) => {
+  const patterns = owners.map(({ installation, run }) => {
     if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('not an owner');
     return `'${installation} ${run}'`;
   });
-  return `outranked() { case "$inst $holder" in ${known.join('|')}) return 0 ;; esac; return 1; }\n`;
+  return `outranked() { case "$inst $holder" in ${patterns.join('|')}) return 0 ;; esac; return 1; }\n`;
 }
 
-/** The mark of a patch file, of the run that the shell's variable names. */
-function markOf(variable: string): string {
-  const any = requireRunId('r000000');
-  return patchMark(any).replace(any, variable);
+/** Returns the first line of a patch file for the run whose ID is in the given shell variable. */
+function buildPatchMarkTemplate(variable: string): string {
+  const placeholder = requireRunId('r000000');
+  return buildPatchHeader(placeholder).replace(placeholder, variable);
 }
 
-/** What that run left to act later: its unread patch file, and a half-written one. */
-const CLEAR = `clear() {
-  patch="$D/patch.global.sql" mark="${markOf('$1')}"
+/** `clear RUN` removes the files of that run that could still take effect: its unconsumed patch file and its draft. */
+const CLEAR_PATCH_FILES = `clear() {
+  patch="$D/patch.global.sql" mark="${buildPatchMarkTemplate('$1')}"
   rm -f "$D/.lockstep.$1.sql"
   own_patch || return 0
   rm -f "$patch"
 }
 `;
 
-function plannedLine({ run, planned }: MarkerClaim): string {
+function buildPlanRecord({ run, planned }: LockClaim): string {
   if (planned === undefined) return '';
   if (!STRATEGIES.includes(planned.strategy)) throw new Error('not a strategy');
-  const healing = planned.healingS === null ? 'none' : wholeNumber(planned.healingS, 1, 999_999_999);
+  const healing = planned.healingS === null ? 'none' : formatBoundedInt(planned.healingS, 1, 999_999_999);
   return `echo ${run} ${planned.strategy} ${healing} >"$folder/planned" || :\n  `;
 }
 
-/** An unexpired marker of another run passes this line, and is then reported with its holder. */
+/**
+ * Refuses to renew a missing or expired lock. An unexpired lock of another run passes this check and is then reported
+ * with its owner.
+ */
 const RENEW_ONLY = `[ "$there" = damaged ] || { [ "$there" = yes ] && [ "$until" -gt "$now" ]; } || refused reason=marker-gone
   `;
 
-/** Placed, renewed when it is this run's own, taken over when its deadline has passed; refused as `foreign` otherwise. */
-export function takeMarkerText(claim: MarkerClaim): string {
-  const life = wholeNumber(claim.lifeS, 60, LONGEST_MARKER_S);
+/**
+ * Builds the script that acquires the lock. The script creates the lock file, renews it if it belongs to this run, or
+ * takes it over if it has expired. A lock that another run holds is reported as `foreign`.
+ */
+export function buildAcquireLockScript(claim: LockClaim): string {
+  const ttl = formatBoundedInt(claim.ttlS, 60, MAX_LOCK_TTL_S);
   if (claim.replaces !== null && !RUN_ID_PATTERN.test(claim.replaces)) throw new Error('not a run id');
-  return buildText({
-    kind: TAKE_MARKER,
-    seconds: SECONDS,
+  return buildMemberScript({
+    kind: ACQUIRE_LOCK_KIND,
+    seconds: TIMEOUT_S,
     uses: ['patch'],
-    body: `${places(claim)}${outranked(claim.outranks ?? [])}${CLEAR}replaces=${claim.replaces ?? 'none'} draft="$folder/.marker.$run"
+    body: `${buildOwnerSetup(claim)}${buildPreemptionTest(claim.outranks ?? [])}${CLEAR_PATCH_FILES}replaces=${claim.replaces ?? 'none'} draft="$folder/.marker.$run"
 mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
 {
   flock -w 8 9 || failed reason=locked
   holds
-  ${claim.renewOnly === true ? RENEW_ONLY : ''}deadline=$((now + ${life})) begun=$now
+  ${claim.renewOnly === true ? RENEW_ONLY : ''}deadline=$((now + ${ttl})) begun=$now
   case $there in
     no) how=placed ;;
     damaged) foreign reason=unreadable ;;
@@ -142,14 +158,14 @@ mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
       fi ;;
   esac
   rm -f "$draft"
-  printf 'lockstep-marker 1 %s %s %s %s %s\\n' "$me" "$run" "$deadline" "$begun" ${oneWord(claim.by)} >"$draft" && chmod 0600 "$draft" && sync "$draft" || { rm -f "$draft"; failed reason=write; }
+  printf 'lockstep-marker 1 %s %s %s %s %s\\n' "$me" "$run" "$deadline" "$begun" ${toShellToken(claim.by)} >"$draft" && chmod 0600 "$draft" && sync "$draft" || { rm -f "$draft"; failed reason=write; }
   if [ "$how" = placed ]; then
     ln "$draft" "$marker" || { rm -f "$draft"; failed reason=link; }
     rm -f "$draft"
   else
     mv -f "$draft" "$marker" || { rm -f "$draft"; failed reason=rename; }
   fi
-  ${plannedLine(claim)}if [ "$how" = outranked ]; then clear "$holder" || failed reason=remove; fi
+  ${buildPlanRecord(claim)}if [ "$how" = outranked ]; then clear "$holder" || failed reason=remove; fi
   finish_done how=$how until=$deadline now=$now
 } 9<"$folder"
 failed reason=folder
@@ -157,13 +173,13 @@ failed reason=folder
   });
 }
 
-/** Takes this run's own away, and nobody else's. */
-export function dropMarkerText(owner: MarkerOwner): string {
-  return buildText({
-    kind: DROP_MARKER,
-    seconds: SECONDS,
+/** Builds the script that releases the lock. The script removes the lock file only if it belongs to this run. */
+export function buildReleaseLockScript(owner: LockOwner): string {
+  return buildMemberScript({
+    kind: RELEASE_LOCK_KIND,
+    seconds: TIMEOUT_S,
     uses: [],
-    body: `${places(owner)}[ -d "$folder" ] || already
+    body: `${buildOwnerSetup(owner)}[ -d "$folder" ] || already
 {
   flock -w 8 9 || failed reason=locked
   rm -f "$folder/.marker.$run"
@@ -177,13 +193,16 @@ failed reason=folder
   });
 }
 
-/** Read only: since when the member is held, what that run had planned, and what lies there of it. */
-export function readTracesText(): string {
-  return buildText({
-    kind: READ_TRACES,
-    seconds: SECONDS,
+/**
+ * Builds a read-only script that reports since when the member has been locked, what the owning run planned, and which
+ * artifacts that run left behind.
+ */
+export function buildReadLeftoversScript(): string {
+  return buildMemberScript({
+    kind: READ_LEFTOVERS_KIND,
+    seconds: TIMEOUT_S,
     uses: [],
-    body: `${OPENING}${HOLDS}holds
+    body: `${LOCK_SETUP}${READ_LOCK}holds
 [ "$there" = yes ] || already there=$there
 case $since in ''|*[!0-9]*) since=unknown ;; esac
 planned=unknown healing=none backup=no patch=none hold=no
@@ -199,7 +218,7 @@ last=
 [ -f "$folder/$holder/patch.log" ] && while read -r word _; do last=$word; done <"$folder/$holder/patch.log"
 [ "$last" = written ] && patch=taken
 patch_file="$D/patch.global.sql"
-[ -f "$patch_file" ] && [ "$(first_line "$patch_file")" = "${markOf('$holder')}" ] && patch=unread
+[ -f "$patch_file" ] && [ "$(first_line "$patch_file")" = "${buildPatchMarkTemplate('$holder')}" ] && patch=unread
 [ -e "$folder/hold" ] && hold=yes
 finish_done since=$since now=$now planned=$planned healing=$healing backup=$backup patch=$patch hold=$hold
 `,
@@ -208,15 +227,18 @@ finish_done since=$since now=$now planned=$planned healing=$healing backup=$back
 
 export interface GuardedStep {
   readonly kind: string;
-  /** Undoing the run's own preparations is allowed after the deadline, as long as nobody else has taken the member. */
+  /**
+   * A cleanup step undoes the run's own preparations. It may run after the lease has expired, as long as no other run
+   * has locked the member.
+   */
   readonly isCleanup: boolean;
 }
 
 /**
- * Goes before the text of a step, in the same shell: nothing of the step runs unless the member is still this run's. `kind` is the
- * step's, so that the refusal reads like one of its own.
+ * Builds the lock check that runs before a step's script in the same shell, so that the step runs only if this run
+ * still holds the lock. `kind` is the step's kind, so that a refusal has the form of that step's result line.
  */
-export function guardText({ installation, run }: MarkerOwner, { kind, isCleanup }: GuardedStep): string {
+export function buildLockGuardScript({ installation, run }: LockOwner, { kind, isCleanup }: GuardedStep): string {
   if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('not an owner');
   const expired = isCleanup ? '' : ` || ! [ "$until" -gt "$(date +%s)" ] 2>/dev/null`;
   return `R=\${LOCKSTEP_ROOT:-} inst= holder= until=
@@ -228,11 +250,11 @@ fi
 `;
 }
 
-/** Safe unquoted in a text and as a value of the result line. */
-function oneWord(text: string): string {
-  const word = text
+/** Sanitizes text into one token that is safe unquoted in a script and as a value in the result line. */
+function toShellToken(text: string): string {
+  const token = text
     .replace(/[^A-Za-z0-9@._:+-]+/g, '_')
     .replace(/^_+|_+$/g, '')
     .slice(0, 80);
-  return word === '' ? 'unknown' : word;
+  return token === '' ? 'unknown' : token;
 }

@@ -1,7 +1,10 @@
-/** Names of a run's own patch file: the file itself, the mark in its first line, its draft, and the folder of the run's notes. */
-import { patchMark, type RunId } from '../../domain/common/ids.ts';
+/**
+ * Builds the shell variables for a run's patch file: its path, the first line that identifies the run, the path of its
+ * draft, and the run's log directory.
+ */
+import { buildPatchHeader, type RunId } from '../../domain/common/ids.ts';
 
-export function patchFile(run: RunId): string {
-  return `patch="$D/patch.global.sql" mark="${patchMark(run)}" draft="$D/.lockstep.${run}.sql" notes="$C/lockstep/${run}"
+export function buildPatchVariables(run: RunId): string {
+  return `patch="$D/patch.global.sql" mark="${buildPatchHeader(run)}" draft="$D/.lockstep.${run}.sql" notes="$C/lockstep/${run}"
 `;
 }

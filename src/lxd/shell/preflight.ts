@@ -1,11 +1,11 @@
-/** What staging reads out of the new snap, and what the member has of the things that it needs. */
+/** Shell functions that staging uses to read the new snap's requirements and to check what the member provides. */
 
-/** The snap carries LXD's manual from 5.21 on. */
-const REQUIREMENTS = 'share/lxd-documentation/requirements/index.html';
+/** The requirements page of LXD's documentation, which the snap includes from 5.21 on. */
+const REQUIREMENTS_PAGE = 'share/lxd-documentation/requirements/index.html';
 
 /**
- * `read_snap` leaves what `snap.yaml` says (`version`, `base`, and the lowest version of snapd that it `wants`), the ZFS versions that it has
- * `zfs_tools` for, and the `kernel_wanted` by its manual.
+ * `read_snap` sets `$version`, `$base` and `$wants` (the minimum snapd version) from `snap.yaml`, `$zfs_tools` (the ZFS
+ * versions that the snap has tools for), and `$kernel_wanted` (the minimum kernel version in its documentation).
  */
 export const READ_SNAP = `plain() {
   word=\${1#*: } word=\${word%%[ #]*} word=\${word#[\\"\\']} word=\${word%[\\"\\']}
@@ -14,7 +14,7 @@ export const READ_SNAP = `plain() {
 unpack() {
   rm -rf "$folder/read"
   timeout -k 1 120 unsquashfs -n -no-xattrs -d "$folder/read" "$file" sbin/lxd bin/lxd meta/snap.yaml meta/hooks/configure \\
-    ${REQUIREMENTS} >/dev/null
+    ${REQUIREMENTS_PAGE} >/dev/null
   case $? in 0|2) ;; *) failed reason=unsquashfs ;; esac
   [ -s "$folder/read/sbin/lxd" ] || [ -s "$folder/read/bin/lxd" ] || failed reason=no-binary
   [ -s "$folder/read/meta/snap.yaml" ] || failed reason=no-snap-yaml
@@ -35,14 +35,14 @@ read_snap() {
   done <"$folder/read/meta/snap.yaml"
   listing=$(timeout -k 1 60 unsquashfs -l "$file") || failed reason=unsquashfs
   zfs_tools=$(printf '%s\\n' "$listing" | grep -E '^[^/]*/zfs-[0-9]+[.][0-9]+/bin$' | cut -d/ -f2 | cut -d- -f2 | tr '\\n' ,)
-  kernel_wanted=$(grep -som1 -E 'minimum supported kernel version is [0-9]+[.][0-9]+' "$folder/read/${REQUIREMENTS}")
+  kernel_wanted=$(grep -som1 -E 'minimum supported kernel version is [0-9]+[.][0-9]+' "$folder/read/${REQUIREMENTS_PAGE}")
   kernel_wanted=\${kernel_wanted##* }
 }
 `;
 
 /**
- * The database is asked only on a member that serves: a connection to the socket of another would start LXD. `zfs.external` counts only
- * where the new snap knows that option.
+ * `read_host` collects the member's side of the requirements. It queries the database only if LXD is online, because
+ * connecting to the socket would otherwise start LXD. `zfs.external` counts only if the new snap supports that option.
  */
 export const READ_HOST = `count() { is_ready && count_in "$@" && echo "$number" || echo unknown; }
 read_host() {

@@ -1,28 +1,29 @@
 /**
- * Backups of ended runs, removed from a member: exactly the folders of the runs that are named, which the caller knows to be its own
- * and ended. Nothing is guessed from what lies there, so another installation's are never touched.
+ * Removes the backups of finished runs from a member. The script deletes only the directories of the runs that the
+ * caller names, and the caller must know that these runs are its own and have ended. Nothing is inferred from the files
+ * on disk, so another installation's backups are never touched.
  */
 import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
-import { OUTSIDE } from './backup-folder.ts';
-import { buildText } from './build.ts';
+import { EXTERNAL_BACKUP_DIR } from './backup-folder.ts';
+import { buildMemberScript } from './build.ts';
 
-export const PRUNE_BACKUPS = 'prune-backups';
-/** So many at a time, so that a text stays short. */
-export const MOST_PRUNED = 50;
-const SECONDS = 60;
+export const PRUNE_BACKUPS_KIND = 'prune-backups';
+/** The maximum number of runs for one script, which keeps the script short. */
+export const MAX_PRUNED_RUNS = 50;
+const TIMEOUT_S = 60;
 
-export function pruneBackupsText(runs: readonly RunId[]): string {
-  if (runs.length === 0 || runs.length > MOST_PRUNED || !runs.every((run) => RUN_ID_PATTERN.test(run))) {
+export function buildPruneBackupsScript(runs: readonly RunId[]): string {
+  if (runs.length === 0 || runs.length > MAX_PRUNED_RUNS || !runs.every((run) => RUN_ID_PATTERN.test(run))) {
     throw new Error('not a list of runs');
   }
-  return buildText({
-    kind: PRUNE_BACKUPS,
-    seconds: SECONDS,
+  return buildMemberScript({
+    kind: PRUNE_BACKUPS_KIND,
+    seconds: TIMEOUT_S,
     uses: [],
-    body: `[ -d "$C/lockstep" ] || [ -d "${OUTSIDE}" ] || already
+    body: `[ -d "$C/lockstep" ] || [ -d "${EXTERNAL_BACKUP_DIR}" ] || already
 gone=0
 for run in ${runs.join(' ')}; do
-  folder="$C/lockstep/$run" other="${OUTSIDE}/$run"
+  folder="$C/lockstep/$run" other="${EXTERNAL_BACKUP_DIR}/$run"
   if [ -L "$folder" ] || [ -L "$other" ]; then foreign reason=link run=$run; fi
   [ -d "$folder" ] || [ -d "$other" ] || continue
   rm -rf "$folder" "$other" || failed reason=remove run=$run

@@ -1,21 +1,23 @@
 /**
- * What a member's snapd says, for the texts that change the revision: the revision that is installed, a change that has not ended, and
- * who keeps snapd from beginning one.
+ * Shell functions for the scripts that change the snap revision. They ask snapd for the installed revision and any
+ * change in progress, and find client sessions that would block a new change.
  */
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
 /**
- * `snap_state` leaves the id of a `change` that has not ended, the installed `revision` and its `notes`; fails when snapd does not say.
- * In this order: a change that ends in between has then led to the revision that is read. One in `Wait` is done and waits for a reboot.
+ * Sets `$wanted` to the given revision and defines `snap_state`. That function sets `$change` to the ID of a change in
+ * progress, then `$revision` and `$notes` from `snap list`, and fails if snapd does not answer. Because of this order,
+ * the revision reflects any change that ends between the two queries. A change in status `Wait` counts as finished,
+ * since it only waits for a reboot.
  */
-export function snapState(revision: string): string {
+export function buildSnapState(revision: string): string {
   if (!REVISION.test(revision)) throw new Error('not a snap revision');
   return `wanted=${revision}
 ${SNAP_STATE}`;
 }
 
-/** Of the same without a revision that is wanted. */
+/** Defines `snap_state` without setting `$wanted`. See `buildSnapState`. */
 export const SNAP_STATE = `snap_state() {
   revision= change= notes=
   table=$(timeout -k 1 15 snap changes lxd 2>&1) || case $table in *'no changes found'*) table= ;; *) return 1 ;; esac
@@ -34,9 +36,10 @@ TABLE
 `;
 
 /**
- * `find_session` leaves in `session` the first process that snapd counts as a running app of the snap, as snapd finds it (snapd,
- * sandbox/cgroup/scanning.go): by the name of its scope, and not in a container. Of its command line only the verb is shown: the rest
- * may hold a password. Exits with 1 if there is none, and with 2 if the process table could not be searched.
+ * `find_session` sets `$session` to the first process that snapd counts as a running app of the snap. Like snapd
+ * (sandbox/cgroup/scanning.go), it matches the cgroup scope name and skips containers. Only the subcommand is reported,
+ * because the rest of the command line may contain a password. It returns 1 if there is no session and 2 if the process
+ * table cannot be searched.
  */
 export const FIND_SESSION = `find_session() {
   session=
@@ -61,18 +64,23 @@ FOUND
 }
 `;
 
-/** The other members may have changed already: who refuses this one has so long, in s, to let go before a person is told. */
-export const PATIENCE_S = 120;
+/**
+ * How long to retry, in seconds, while something blocks the snap change, before the step fails. Other members may
+ * already have changed version by then.
+ */
+export const BLOCKED_RETRY_TIMEOUT_S = 120;
 
 /**
- * Asks snapd for the revision once. It answers within two minutes, since it asks its store first; after a time-out, and with another
- * change under way (10), the next look tells. Its sentences are broken into lines, so words are matched. A snap in devmode, as own builds
- * are, gets another revision in devmode alone. `ownCase`: a branch for what only this verb of snap says.
+ * Defines `ask`, which requests the revision from snapd once. snapd can take two minutes to answer, because it contacts
+ * the snap store first. After a timeout or exit code 10 (another change is in progress), the caller's next poll
+ * determines the state. snapd wraps its messages, so whitespace is normalized before matching. A snap in devmode, such
+ * as a local build, can only change revision with `--devmode`. `extraCase` is a `case` branch for errors specific to
+ * this snap subcommand.
  */
-export function snapCommand(verb: 'refresh' | 'install', args: string, ownCase: string): string {
+export function buildSnapRequest(subcommand: 'refresh' | 'install', args: string, extraCase: string): string {
   return `ask() {
   case ,$notes, in *,devmode,*) mode=--devmode ;; *) mode= ;; esac
-  said=$(timeout -k 1 130 snap ${verb} --no-wait ${args} 2>&1)
+  said=$(timeout -k 1 130 snap ${subcommand} --no-wait ${args} 2>&1)
   code=$?
   set -f
   set -- $said
@@ -85,8 +93,8 @@ export function snapCommand(verb: 'refresh' | 'install', args: string, ownCase: 
       return ;;
     '10 '*|'124 '*|'125 '*|'137 '*) return ;;
     *' running apps '*|*' running hooks '*) find_session; why="session$session" ;;
-    ${ownCase}
-    *) failed reason=snap-${verb} code=$code ;;
+    ${extraCase}
+    *) failed reason=snap-${subcommand} code=$code ;;
   esac
   [ "$(date +%s)" -lt "$patience" ] || refused reason=$why
   sleep 2

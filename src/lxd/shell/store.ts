@@ -1,20 +1,27 @@
 /**
- * Closing the snap store during an upgrade, so that LXD's own refresh fails at once while other members are ahead. The setting survives a
- * reboot, so the timer that reverts it is a unit on disk. It removes itself after it has run.
+ * Blocks snap store access during an upgrade, so that LXD's automatic self-refresh fails immediately while other
+ * members are newer. The setting survives a reboot, so the timer that reverts it is a unit file on disk. The timer
+ * removes itself after it fires.
  */
-import { STORE_TIMER, UNIT_FOLDER } from '../probe/staged.ts';
-
-/** Ample for a run; then the member opens the store by itself, whatever has become of Lockstep. In s. */
-const STORE_S = 1800;
+import { STORE_TIMER, SYSTEMD_UNIT_DIR } from '../probe/staged.ts';
 
 /**
- * Goes before the text of `tidy-upgrade` if only some members have the new LXD. A member cannot see that itself: the rows are still equal
- * for a while after an installation, until the new LXD has written its own.
+ * After this many seconds, which is ample for a run, the member unblocks snap store access by itself, even if Lockstep
+ * is gone.
  */
-export const KEEP_STORE_CLOSED = 'export LOCKSTEP_KEEP_STORE_CLOSED=yes\n';
+const STORE_BLOCK_TTL_S = 1800;
 
-/** `Persistent` catches up on a deadline that passed while the host was off. `OnActiveSec` covers a clock that was set back. */
-const TIMER = `timer=${STORE_TIMER} units="${UNIT_FOLDER}" opener=lockstep-store.service
+/**
+ * Prepended to the `tidy-upgrade` script if only some members have the new LXD. A member cannot detect this itself,
+ * because the rows in the nodes table stay equal after an installation until the new LXD updates its own row.
+ */
+export const KEEP_STORE_BLOCKED = 'export LOCKSTEP_KEEP_STORE_CLOSED=yes\n';
+
+/**
+ * Functions that manage the unblock timer. `Persistent` handles a deadline that passed while the host was off, and
+ * `OnActiveSec` handles a clock that was set back.
+ */
+const TIMER_FUNCTIONS = `timer=${STORE_TIMER} units="${SYSTEMD_UNIT_DIR}" opener=lockstep-store.service
 stop_unit() {
   timeout -k 1 20 systemctl stop "$1" 2>/dev/null
   case $? in 0|5) ;; *) return 1 ;; esac
@@ -25,13 +32,13 @@ write_unit() {
   printf '%s\\n' "$@" >"$unit.new" && chmod 0644 "$unit.new" && sync "$unit.new" && mv -f "$unit.new" "$unit"
 }
 restart_timer() {
-  deadline=$(date -u -d "@$(($(date +%s) + ${String(STORE_S)}))" '+%Y-%m-%d %H:%M:%S UTC') || return 1
+  deadline=$(date -u -d "@$(($(date +%s) + ${String(STORE_BLOCK_TTL_S)}))" '+%Y-%m-%d %H:%M:%S UTC') || return 1
   cleanup="systemctl disable $timer && systemctl stop $timer && rm -f '$units/$timer' '$units/$opener' && systemctl daemon-reload"
   stop_unit $timer && stop_unit $opener && mkdir -p "$units" &&
     write_unit $opener '[Unit]' 'Description=Reopen the snap store after a Lockstep upgrade' 'After=snapd.service' '[Service]' \\
       "ExecStart=/bin/sh -c \\"snap unset system store.access && $cleanup\\"" 'Restart=on-failure' 'RestartSec=30' &&
     write_unit $timer '[Unit]' 'Description=Deadline for the snap store that Lockstep closed' '[Timer]' "OnCalendar=$deadline" \\
-      'Persistent=true' 'OnActiveSec=${String(STORE_S)}' 'AccuracySec=1' '[Install]' 'WantedBy=timers.target' &&
+      'Persistent=true' 'OnActiveSec=${String(STORE_BLOCK_TTL_S)}' 'AccuracySec=1' '[Install]' 'WantedBy=timers.target' &&
     timeout -k 1 60 systemctl enable --quiet $timer && timeout -k 1 20 systemctl start $timer && sync -f "$units"
 }
 remove_timer() {
@@ -43,12 +50,13 @@ remove_timer() {
 `;
 
 /**
- * `store_state` leaves `open`, `offline`, or another word in `store`. A store that somebody else closed (`old_store`) stays closed.
+ * `store_state` sets `$store` to `open`, `offline` or another value of `store.access`. If access was already blocked
+ * before the run (`$old_store`), it stays blocked.
  *
- * `open_store` opens the store only on proof that this member will not refresh itself, which LXD does within a minute if another member
- * is ahead. Otherwise the store stays closed, its timer starts again, and `store_note` says so.
+ * `open_store` unblocks access only if it can verify that no other member is newer, because LXD would otherwise refresh
+ * itself within a minute. If it cannot, access stays blocked, the timer is restarted, and `$store_note` reports this.
  */
-export const STORE = `${TIMER}store_state() {
+export const STORE_ACCESS = `${TIMER_FUNCTIONS}store_state() {
   store=$(timeout -k 1 15 snap get system store.access 2>&1) || case $store in *'configuration option'*) store=open ;; *) return 1 ;; esac
 }
 close_store() {

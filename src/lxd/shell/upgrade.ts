@@ -1,11 +1,15 @@
-/** What the verbs of an upgrade share: the folder of the staged files, and the member's settings from before, which are put back. */
-import { UPGRADE_FOLDER } from '../probe/staged.ts';
+/**
+ * Shell fragments shared by the upgrade steps: the paths of the staged files, and saving and restoring the member's
+ * previous settings.
+ */
+import { STAGING_DIR } from '../probe/staged.ts';
 
 /**
- * `remembered` leaves what was written down before the first change: `old_store` (`ours` or `closed`), `old_channel`, `old_cohort` (its key,
- * or `no`), `old_hold`, the number of `old_instances`, and the pools and networks that were `old_unavailable`. It fails where nothing was.
+ * Sets the staging paths and defines `remembered`, which loads the settings saved before the first change: `$old_store`
+ * (`ours` or `closed`), `$old_channel`, `$old_cohort` (the key, or `no`), `$old_hold`, `$old_instances` (a count) and
+ * `$old_unavailable` (pools and networks). It fails if nothing was saved.
  */
-export const UPGRADE = `G="${UPGRADE_FOLDER}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap" cohort_file="\${G%/*}/cohort"
+export const UPGRADE_SETUP = `G="${STAGING_DIR}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap" cohort_file="\${G%/*}/cohort"
 remembered() {
   old_store=ours old_channel= old_cohort=no old_hold=yes old_instances= old_unavailable=
   [ -f "$notes_file" ] || return 1
@@ -25,10 +29,11 @@ remembered() {
 `;
 
 /**
- * `follows` leaves the tracked `channel` and the `cohort` key (or `no`). `snap list` replaces a channel's branch by `…` and has no key, so
- * `snap info` is asked where that matters. It also asks the store, and takes half a minute where that is unreachable.
+ * `follows` sets `$channel` to the tracked channel and `$cohort` to the cohort key or `no`. `snap list` abbreviates a
+ * channel's branch to `…` and omits the key, so `snap info` is used in those cases only. That command contacts the snap
+ * store and takes 30 s if the snap store is unreachable.
  */
-export const FOLLOWS = `follows() {
+export const READ_TRACKING = `follows() {
   channel= cohort=no
   table=$(timeout -k 1 15 snap list lxd) || return 1
   while read -r name _ _ tracking _ words; do
@@ -49,7 +54,9 @@ TABLE
 }
 `;
 
-/** `count_instances` leaves how many are `running`: those of this host, not of an LXD in a container. */
+/**
+ * `count_instances` sets `$running` to the number of instances running on this host, excluding those of a nested LXD.
+ */
 export const COUNT_INSTANCES = `count_instances() {
   own_processes
   found=$(cd "$P" || exit 3; grep -lsazE '^\\[lxc monitor\\] |/common/lxd/(logs|run)/[^/]{1,200}/qemu\\.pid$' $own)
@@ -60,10 +67,11 @@ export const COUNT_INSTANCES = `count_instances() {
 `;
 
 /**
- * `answers`: LXD is there and says whether it is ready; one that waits for the others is alive. Without curl the process must do. Leaves its
- * `pid`, which a daemon that fails at each start does not keep.
+ * `answers` tests that LXD is running and responds to the readiness request, so a daemon that waits for other members
+ * counts as alive. Without curl, a running process is enough. It sets `$pid`, which keeps changing if the daemon is
+ * crash-looping.
  */
-export const ANSWERS = `answers() {
+export const CHECK_RESPONDING = `answers() {
   active_state && [ "$state" = active ] && daemon_pid || return 1
   command -v curl >/dev/null || return 0
   case $(timeout -k 1 5 curl -q -s -o /dev/null -m 4 -w '%{http_code}' --unix-socket "$U" http://lxd/internal/ready) in
@@ -73,7 +81,10 @@ export const ANSWERS = `answers() {
 }
 `;
 
-/** `api_get PATH` leaves the `answer` of this member's LXD; it fails on an error. The caller has made sure that the unit is active. */
+/**
+ * `api_get PATH` stores the response of the local LXD in `$answer` and fails on an error. The caller must first check
+ * that the unit is active.
+ */
 const API_GET = `api_get() {
   if command -v curl >/dev/null; then
     answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$U" "http://lxd$1" 2>&1)
@@ -84,9 +95,9 @@ const API_GET = `api_get() {
 `;
 
 /**
- * `find_unavailable MEMBER` leaves the storage pools and networks that LXD could not bring up on this member, as `,pool:NAME,network:NAME,`.
- * Only a request with a target returns the member's own status. Networks of other projects count as one, `network:other-projects`, on
- * releases whose readiness check knows them.
+ * `find_unavailable MEMBER` sets `$unavailable` to the storage pools and networks that LXD could not bring up on this
+ * member, as `,pool:NAME,network:NAME,`. Only a request with a `target` returns the member's own status. Networks of
+ * other projects are reported together as `network:other-projects`, on releases whose readiness check covers them.
  */
 export const FIND_UNAVAILABLE = `${API_GET}find_unavailable() {
   unavailable=,
@@ -107,11 +118,12 @@ export const FIND_UNAVAILABLE = `${API_GET}find_unavailable() {
 `;
 
 /**
- * `tidy_up SECONDS` puts back what was written down, the store first. A member without the new LXD gets its channel and hold back too.
- * snapd takes no switch during a change, and the change on a member that waits for the others cannot end. The cohort, which the
- * installation has ended, is then noted in a file that outlives the folder, and `left` says so.
+ * `tidy_up SECONDS` restores the saved settings, starting with snap store access. A member that does not have the new
+ * LXD also gets its channel and hold back. snapd rejects `snap switch` during a change, and the change cannot finish on
+ * a member that waits for the others. In that case the cohort, which the installation made the snap leave, is saved in
+ * a file outside the staging directory and reported in `$left`.
  */
-export const TIDY_UP = `tidy_up() {
+export const RESTORE_SETTINGS = `tidy_up() {
   left= store_note=
   remembered || return 0
   open_store || failed reason=store

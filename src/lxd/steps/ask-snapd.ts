@@ -1,33 +1,34 @@
 /**
- * Whether snapd would take a change of revision: it refuses one while somebody has the client of LXD open, while another change is under
- * way, and while its store does not answer, also for a revision that is on the disk. A command that is over in a moment is waited for.
+ * Step that checks whether snapd would accept a revision change. snapd refuses while an LXD client session is open,
+ * while another change is in progress, and while the snap store is unreachable, even for a revision that is on disk.
+ * The step retries for a while, so that a short-lived command does not fail it.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { FIND_SESSION, snapState } from '../shell/snapd.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { FIND_SESSION, buildSnapState } from '../shell/snapd.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'ask-snapd'>;
+type AskSnapdParams = StepParamsOf<'ask-snapd'>;
 
-export const askSnapd: Verb<Call> = {
+export const askSnapd: StepType<AskSnapdParams> = {
   effect: 'read',
-  timeoutMs: (call) => waitedMs(call) + STORE_MS,
-  /** What a person can clear in a moment, as an open session. */
-  mayClear: true,
-  text,
-  look,
+  timeoutMs: (params) => waitTimeoutMs(params) + STORE_TIMEOUT_MS,
+  /** An operator can quickly clear the usual causes, such as an open session. */
+  mayFailTransiently: true,
+  buildScript,
+  buildCheck,
 };
 
-/** A store that can't be reached is given up by snapd after half a minute. */
-const STORE_MS = 60_000;
+/** Extra time for the snap store request. snapd gives up on an unreachable snap store after 30 s. */
+const STORE_TIMEOUT_MS = 60_000;
 
-function text({ revision, waitS }: Call): Body {
+function buildScript({ revision, waitS }: AskSnapdParams): ScriptBody {
   return {
     uses: [],
-    body: `${snapState(revision)}${FIND_SESSION}snap_state || failed reason=snapd
+    body: `${buildSnapState(revision)}${FIND_SESSION}snap_state || failed reason=snapd
 [ "$revision" = "$wanted" ] && [ -z "$change" ] && already revision=$revision
-end=$(($(date +%s) + ${waitText(waitS)}))
+end=$(($(date +%s) + ${formatWaitSeconds(waitS)}))
 while :; do
   why=
   if find_session; then why="session$session"
@@ -44,7 +45,7 @@ done
   };
 }
 
-/** It changes nothing: what was lost is asked again. */
-function look(): Body {
+/** The step changes nothing, so a lost result is reported as `not-done` and the step is sent again. */
+function buildCheck(): ScriptBody {
   return { uses: [], body: 'finish 0 not-done\n' };
 }

@@ -1,25 +1,28 @@
-/** Waiting until LXD has taken the patch file. Gone is not applied. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that waits until LXD has consumed the patch file. A missing file does not prove that the patch was applied. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'await-patch-consumed'>;
+type AwaitPatchConsumedParams = StepParamsOf<'await-patch-consumed'>;
 
-export const awaitPatchConsumed: Verb<Call> = {
+export const awaitPatchConsumed: StepType<AwaitPatchConsumedParams> = {
   effect: 'read',
-  timeoutMs: waitedMs,
-  isAskedAgain: true,
-  text,
-  look,
+  timeoutMs: waitTimeoutMs,
+  isReverified: true,
+  buildScript,
+  buildCheck,
 };
 
-/** A serving LXD never reads the file. It can be up because another member's copy has corrected the rows; a later step removes the file. */
-function text({ waitS }: Call): Body {
+/**
+ * An online LXD never reads the patch file, so the wait also ends when LXD is ready. That happens if another member's
+ * patch file has already corrected the rows. A later step removes the unread file.
+ */
+function buildScript({ waitS }: AwaitPatchConsumedParams): ScriptBody {
   return {
     uses: ['state', 'ready'],
     body: `[ -d "$D" ] && [ -x "$D" ] || failed reason=no-database
-end=$(($(date +%s) + ${waitText(waitS)})) rounds=0
+end=$(($(date +%s) + ${formatWaitSeconds(waitS)})) rounds=0
 while [ -e "$D/patch.global.sql" ]; do
   rounds=$((rounds + 1))
   [ $((rounds % 10)) = 0 ] && is_ready && [ -e "$D/patch.global.sql" ] && finish_done file=unread
@@ -31,7 +34,7 @@ finish_done
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: [],
     body: `[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database

@@ -1,27 +1,28 @@
-/** Waiting until LXD says that it is ready. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { UNIT } from '../probe/prologue.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that waits until LXD reports that it is ready. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { SERVICE_UNIT } from '../probe/prologue.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'await-ready'>;
+type AwaitReadyParams = StepParamsOf<'await-ready'>;
 
-export const awaitReady: Verb<Call> = {
+export const awaitReady: StepType<AwaitReadyParams> = {
   effect: 'read',
-  timeoutMs: waitedMs,
+  timeoutMs: waitTimeoutMs,
   proves: 'serving',
-  isAskedAgain: true,
-  endsEarly: 'still-behind',
-  text,
-  look,
+  isReverified: true,
+  earlyExitReason: 'still-behind',
+  buildScript,
+  buildCheck,
 };
 
 /**
- * The API answers before LXD is ready, which also waits for instances to start. A starting LXD holds the request until it can answer, so
- * the time is exact unless it answered the very first one (`waited=no`).
+ * Measures when the API first answered. That is earlier than readiness, which also waits for instances to start. A
+ * starting LXD holds a request until it can answer, so the time is exact unless the very first request was answered
+ * immediately (`waited=no`).
  */
-const TIMED = `asked=$(date +%s%N) answered=
+const MEASURE_API_RETURN = `asked=$(date +%s%N) answered=
 answers_api() {
   [ -z "$answered" ] && command -v curl >/dev/null && active_state && [ "$state" = active ] || return 0
   timeout -k 1 3 curl -q -s -f -o /dev/null -m 2 --unix-socket "$U" http://lxd/1.0 && answered=$(date +%s%N)
@@ -34,17 +35,18 @@ finish_timed() {
 `;
 
 /**
- * The rows were corrected before this step. A daemon that is behind at two more starts suggests that the correction was lost, so the
- * wait ends early. That is no proof: the lines may be of earlier starts, and a commit that was cut off may still take effect.
+ * The recorded API extension counts were corrected before this step. If the daemon logs "version is behind" on two more
+ * starts, the correction was probably lost and the wait ends early. This is not proof: the lines may come from earlier
+ * starts, and an interrupted commit may still take effect.
  */
-function text({ waitS, timed }: Call): Body {
+function buildScript({ waitS, timed }: AwaitReadyParams): ScriptBody {
   const finish = timed === true ? 'answers_api\n  is_ready && finish_timed' : 'is_ready && finish_done';
   return {
     uses: ['state', 'ready'],
-    body: `${timed === true ? TIMED : ''}began=$(date +%s)
-end=$((began + ${waitText(waitS)})) rounds=0
+    body: `${timed === true ? MEASURE_API_RETURN : ''}began=$(date +%s)
+end=$((began + ${formatWaitSeconds(waitS)})) rounds=0
 times_behind() {
-  timeout -k 1 5 journalctl -u ${UNIT} --since "@$began" -o cat --no-pager -q | grep -acE '^Error: .*version is behind'
+  timeout -k 1 5 journalctl -u ${SERVICE_UNIT} --since "@$began" -o cat --no-pager -q | grep -acE '^Error: .*version is behind'
 }
 while :; do
   ${finish}
@@ -58,7 +60,7 @@ done
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: ['state', 'ready'],
     body: `is_ready && finish_done

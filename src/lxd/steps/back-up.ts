@@ -1,35 +1,36 @@
 /**
- * Packing the database directory into the run's own folder. A copy is restorable only when nothing wrote meanwhile: same names,
- * sizes and times before and after. A copy of a running database is labelled as evidence. Nothing here has a limit of its own: the
- * whole text has one, and on a stopped member every process that is started prolongs the outage.
+ * Step that archives the database directory into the run's backup directory. A backup is restorable only if file names,
+ * sizes and times are the same before and after archiving. A backup of a running database is labeled as evidence only.
+ * The commands have no individual timeouts: the whole script has one, and on a stopped member every extra process
+ * prolongs the downtime.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import { OUTSIDE, wholeBackup } from '../shell/backup-folder.ts';
-import { databaseMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import { EXTERNAL_BACKUP_DIR, buildBackupCheck } from '../shell/backup-folder.ts';
+import { estimateDatabaseReadMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'back-up'>;
+type BackUpParams = StepParamsOf<'back-up'>;
 
-export const backUp: Verb<Call> = {
+export const backUp: StepType<BackUpParams> = {
   effect: 'idempotent',
   changesNothing: true,
-  timeoutMs: (_call, member) => Math.min(Math.round(MIN_MS + databaseMs(member)), MAX_MS),
-  believedEarly: true,
-  leavesTraces: true,
-  text,
-  look,
+  timeoutMs: (_params, member) => Math.min(Math.round(MIN_TIMEOUT_MS + estimateDatabaseReadMs(member)), MAX_TIMEOUT_MS),
+  trustsEarlyCheck: true,
+  leavesRunArtifacts: true,
+  buildScript,
+  buildCheck,
 };
 
-const MIN_MS = 30_000;
-const MAX_MS = 600_000;
-const TRIES = 5;
-/** Kept free beyond the directory's own size: 64 MiB. */
-const RESERVE = 67_108_864;
+const MIN_TIMEOUT_MS = 30_000;
+const MAX_TIMEOUT_MS = 600_000;
+const MAX_ATTEMPTS = 5;
+/** The disk space to keep free beyond the size of the database directory: 64 MiB. */
+const RESERVE_BYTES = 67_108_864;
 
-function places(run: RunId): string {
-  return `${wholeBackup(run)}\
+function buildBackupSetup(run: RunId): string {
+  return `${buildBackupCheck(run)}\
 facts() {
   sum=$(first_line "$folder/database.tgz.sha256")
   echo "bytes=$size sha256=\${sum%% *} consistent=$(first_line "$folder/database.label")"
@@ -37,39 +38,42 @@ facts() {
 `;
 }
 
-/** A hard link: it takes no room, and can't be made where the snap's data has a file system of its own. There the first name is the only one. */
-function keepOutside(run: RunId): string {
+/**
+ * Defines `keep_outside`, which hard-links the backup outside the snap's data directory and so uses no extra space. If
+ * the snap's data is on its own file system, linking fails and only the original remains.
+ */
+function buildExternalLink(run: RunId): string {
   return `keep_outside() {
-  other="${OUTSIDE}/${run}"
+  other="${EXTERNAL_BACKUP_DIR}/${run}"
   mkdir -p "$other" && ln -f "$folder/database.tgz" "$folder/database.tgz.sha256" "$other" && return
   rm -rf "$other"
 }
 `;
 }
 
-const STOPPED_ONLY = `active_state || failed reason=systemctl
+const REQUIRE_STOPPED = `active_state || failed reason=systemctl
 case $state in inactive|failed) ;; *) refused reason=running state=$state ;; esac
 no_daemon || refused reason=process
 `;
 
-function text({ run, consistent }: Call): Body {
+function buildScript({ run, consistent }: BackUpParams): ScriptBody {
   const wanted = consistent ? 'yes' : 'no';
   return {
     uses: consistent ? ['processes', 'state'] : [],
-    body: `${places(run)}${keepOutside(run)}wanted=${wanted}
+    body: `${buildBackupSetup(run)}${buildExternalLink(run)}wanted=${wanted}
 [ -d "$D" ] && [ -r "$D" ] && [ -x "$D" ] || refused reason=no-database
 whole && [ "$(first_line "$folder/database.label")" = "$wanted" ] && { keep_outside 2>/dev/null; already $(facts); }
-${consistent ? STOPPED_ONLY : ''}mkdir -p "$folder" || failed reason=folder
+${consistent ? REQUIRE_STOPPED : ''}mkdir -p "$folder" || failed reason=folder
 used=$(du -sb "$D") || failed reason=size
 used=\${used%%[!0-9]*}
 free=$(stat -f -c '%a %S' "$folder") || failed reason=free
 free=$((\${free% *} * \${free#* }))
-need=$((used + ${String(RESERVE)}))
+need=$((used + ${String(RESERVE_BYTES)}))
 [ "$free" -gt "$need" ] || refused reason=disk-low need=$need free=$free
 draft="$folder/.database.tgz"
 listing() { (cd "$L" && ls -lAR --time-style=+%s.%N database); }
 tries=0 same=no
-while [ "$tries" -lt ${consistent ? String(TRIES) : '1'} ]; do
+while [ "$tries" -lt ${consistent ? String(MAX_ATTEMPTS) : '1'} ]; do
   tries=$((tries + 1))
   before=$(listing) || failed reason=listing
   tar -C "$L" -czf "$draft" database
@@ -97,10 +101,10 @@ finish_done $(facts) files=$((files)) tries=$tries unchanged=$same
   };
 }
 
-function look({ run, consistent }: Call): Body {
+function buildCheck({ run, consistent }: BackUpParams): ScriptBody {
   return {
     uses: [],
-    body: `${places(run)}whole && [ "$(first_line "$folder/database.label")" = ${consistent ? 'yes' : 'no'} ] && finish_done $(facts)
+    body: `${buildBackupSetup(run)}whole && [ "$(first_line "$folder/database.label")" = ${consistent ? 'yes' : 'no'} ] && finish_done $(facts)
 finish 0 not-done
 `,
   };

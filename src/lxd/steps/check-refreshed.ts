@@ -1,33 +1,34 @@
-/** That revision is installed, snapd is at rest, and LXD does not serve; fails otherwise. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { snapState } from '../shell/snapd.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that verifies that the revision is installed, no snapd change is in progress, and LXD is not online. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildSnapState } from '../shell/snapd.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'check-refreshed'>;
+type CheckRefreshedParams = StepParamsOf<'check-refreshed'>;
 
-export const checkRefreshed: Verb<Call> = {
+export const checkRefreshed: StepType<CheckRefreshedParams> = {
   effect: 'read',
-  timeoutMs: () => shortMs() + ANSWER_S * 1000,
+  timeoutMs: () => shortTimeoutMs() + RESPONSE_TIMEOUT_S * 1000,
   /**
-   * It is asked only where the rows are above what the new release takes, and that one ends at each start until they are corrected.
+   * The step is planned only if the recorded API extension counts are higher than the new release supports, so LXD
+   * exits on every start until they are corrected.
    */
   proves: 'crash-looping',
-  text,
-  look,
+  buildScript,
+  buildCheck,
 };
 
-/** A starting LXD accepts connections before it answers them. How long to wait for an answer, in s. */
-const ANSWER_S = 60;
+/** How long to wait for a response, in seconds. A starting LXD accepts connections before it answers them. */
+const RESPONSE_TIMEOUT_S = 60;
 
-function text({ revision }: Call): Body {
+function buildScript({ revision }: CheckRefreshedParams): ScriptBody {
   return {
     uses: ['state', 'ready'],
-    body: `${snapState(revision)}snap_state || failed reason=snapd
+    body: `${buildSnapState(revision)}snap_state || failed reason=snapd
 [ "$revision" = "$wanted" ] || refused reason=revision revision=$revision
 [ -z "$change" ] || refused reason=change-in-progress change=$change
-end=$(($(date +%s) + ${String(ANSWER_S)}))
+end=$(($(date +%s) + ${String(RESPONSE_TIMEOUT_S)}))
 while ! is_not_ready; do
   is_ready && refused reason=serving
   [ "$(date +%s)" -lt "$end" ] || failed reason=no-answer
@@ -38,10 +39,10 @@ finish_done revision=$revision
   };
 }
 
-function look({ revision }: Call): Body {
+function buildCheck({ revision }: CheckRefreshedParams): ScriptBody {
   return {
     uses: ['state', 'ready'],
-    body: `${snapState(revision)}snap_state || finish 0 unknown reason=snapd
+    body: `${buildSnapState(revision)}snap_state || finish 0 unknown reason=snapd
 [ "$revision" = "$wanted" ] && [ -z "$change" ] && is_not_ready && finish_done revision=$revision
 finish 0 not-done revision=$revision
 `,

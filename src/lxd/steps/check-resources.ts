@@ -1,31 +1,34 @@
-/** LXD becomes ready even when a storage pool or a network does not come up. Those that were unavailable before the upgrade do not count. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { type Body, targetText, waitText } from '../shell/build.ts';
-import { FIND_UNAVAILABLE, UPGRADE } from '../shell/upgrade.ts';
-import { waitedMs } from '../timeouts.ts';
-import type { Verb } from './step-definition.ts';
+/**
+ * Step that verifies that storage pools and networks came up, because LXD reports ready even if they did not. Resources
+ * that were already unavailable before the upgrade are ignored.
+ */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { type ScriptBody, encodeTarget, formatWaitSeconds } from '../shell/build.ts';
+import { FIND_UNAVAILABLE, UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'check-resources'>;
+type CheckResourcesParams = StepParamsOf<'check-resources'>;
 
-export const checkResources: Verb<Call> = {
+export const checkResources: StepType<CheckResourcesParams> = {
   effect: 'read',
-  timeoutMs: (call) => waitedMs(call) + ROUND_MS,
-  text,
-  look,
+  timeoutMs: (params) => waitTimeoutMs(params) + LAST_ROUND_MS,
+  buildScript,
+  buildCheck,
 };
 
-/** For the last round of requests. */
-const ROUND_MS = 60_000;
+/** Extra time for the last round of API requests. */
+const LAST_ROUND_MS = 60_000;
 
-function text({ member, waitS }: Call): Body {
+function buildScript({ member, waitS }: CheckResourcesParams): ScriptBody {
   return {
     uses: ['state', 'ready'],
     body: `wanted=
-${UPGRADE}${FIND_UNAVAILABLE}remembered
-end=$(($(date +%s) + ${waitText(waitS)}))
+${UPGRADE_SETUP}${FIND_UNAVAILABLE}remembered
+end=$(($(date +%s) + ${formatWaitSeconds(waitS)}))
 while :; do
   why=no-answer
-  if is_ready && find_unavailable ${targetText(member)}; then
+  if is_ready && find_unavailable ${encodeTarget(member)}; then
     new=
     for one in $(printf '%s' "$unavailable" | tr , ' '); do
       case $old_unavailable in *,"$one",*) ;; *) new="$new,$one" ;; esac
@@ -40,7 +43,7 @@ done
   };
 }
 
-/** It changes nothing, so a lost check is sent again. */
-function look(): Body {
+/** The step changes nothing, so a lost result is reported as `not-done` and the step is sent again. */
+function buildCheck(): ScriptBody {
   return { uses: [], body: 'finish 0 not-done\n' };
 }

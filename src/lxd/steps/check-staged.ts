@@ -1,39 +1,39 @@
 /**
- * The last look before an upgrade: what lies ready is the file that was approved, and snapd would take it. Asked of all members before the
- * first is changed, since one that refuses would be left behind.
+ * Step that makes the final check before an upgrade: the staged file is the approved one, and snapd would accept it. It
+ * runs on all members before any is changed, because a member that refused later would be left on the old version.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { FIND_SESSION, snapState } from '../shell/snapd.ts';
-import { UPGRADE } from '../shell/upgrade.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { FIND_SESSION, buildSnapState } from '../shell/snapd.ts';
+import { UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'check-staged'>;
+type CheckStagedParams = StepParamsOf<'check-staged'>;
 
-export const checkStaged: Verb<Call> = {
+export const checkStaged: StepType<CheckStagedParams> = {
   effect: 'read',
-  timeoutMs: (call) => waitedMs(call) + HASH_MS,
-  /** What a person can clear in a moment, as an open session. */
-  mayClear: true,
-  text,
-  look,
+  timeoutMs: (params) => waitTimeoutMs(params) + HASH_TIMEOUT_MS,
+  /** An operator can quickly clear the usual causes, such as an open session. */
+  mayFailTransiently: true,
+  buildScript,
+  buildCheck,
 };
 
-/** To read 120 MB from a slow disk. */
-const HASH_MS = 60_000;
+/** Extra time to hash 120 MB on a slow disk. */
+const HASH_TIMEOUT_MS = 60_000;
 const SHA256 = /^[0-9a-f]{64}$/;
 
-function text({ revision, sha256, waitS }: Call): Body {
+function buildScript({ revision, sha256, waitS }: CheckStagedParams): ScriptBody {
   if (!SHA256.test(sha256)) throw new Error('not a hash');
   return {
     uses: [],
-    body: `${snapState(revision)}${FIND_SESSION}${UPGRADE}snap_state || failed reason=snapd
+    body: `${buildSnapState(revision)}${FIND_SESSION}${UPGRADE_SETUP}snap_state || failed reason=snapd
 [ "$revision" = "$wanted" ] && already revision=$revision
 [ -s "$staged_file" ] || refused reason=not-staged
 sum=$(sha256sum "$staged_file") || failed reason=sha256
 [ "\${sum%% *}" = ${sha256} ] || refused reason=other-file
-end=$(($(date +%s) + ${waitText(waitS)}))
+end=$(($(date +%s) + ${formatWaitSeconds(waitS)}))
 while :; do
   why=
   if find_session; then why="session$session"
@@ -49,7 +49,7 @@ done
   };
 }
 
-/** It changes nothing: what was lost is asked again. */
-function look(): Body {
+/** The step changes nothing, so a lost result is reported as `not-done` and the step is sent again. */
+function buildCheck(): ScriptBody {
   return { uses: [], body: 'finish 0 not-done\n' };
 }

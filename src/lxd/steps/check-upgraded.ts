@@ -1,36 +1,38 @@
 /**
- * The new LXD stays up, and the instances were left alone. Checked before the next member stops: that one still serves, and the quorum
- * needs this member's vote by then.
+ * Step that verifies that the new LXD stays up and the instances are still running. It runs before the next member
+ * stops, while that member is still online, because quorum then depends on this member's vote.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { snapState } from '../shell/snapd.ts';
-import { ANSWERS, COUNT_INSTANCES, UPGRADE } from '../shell/upgrade.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildSnapState } from '../shell/snapd.ts';
+import { CHECK_RESPONDING, COUNT_INSTANCES, UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'check-upgraded'>;
+type CheckUpgradedParams = StepParamsOf<'check-upgraded'>;
 
-export const checkUpgraded: Verb<Call> = {
+export const checkUpgraded: StepType<CheckUpgradedParams> = {
   effect: 'read',
-  timeoutMs: (call) => waitedMs(call) + SNAPD_MS,
-  text,
-  look,
+  timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_TIMEOUT_MS,
+  buildScript,
+  buildCheck,
 };
 
-const SNAPD_MS = 30_000;
-/** So long one process has to answer, in s: a daemon that can't start is back with another pid before. */
-const STEADY_S = 6;
+const SNAPD_TIMEOUT_MS = 30_000;
+/**
+ * How long the same process must keep responding, in seconds. A crash-looping daemon gets a new PID sooner than that.
+ */
+const MIN_STABLE_S = 6;
 
-function text({ revision, waitS }: Call): Body {
+function buildScript({ revision, waitS }: CheckUpgradedParams): ScriptBody {
   return {
     uses: ['processes', 'state'],
-    body: `${snapState(revision)}${UPGRADE}${COUNT_INSTANCES}${ANSWERS}end=$(($(date +%s) + ${waitText(waitS)})) first= since=0
+    body: `${buildSnapState(revision)}${UPGRADE_SETUP}${COUNT_INSTANCES}${CHECK_RESPONDING}end=$(($(date +%s) + ${formatWaitSeconds(waitS)})) first= since=0
 while :; do
   now=$(date +%s)
   if ! answers; then first=
   elif [ "$pid" != "$first" ]; then first=$pid since=$now
-  elif [ $((now - since)) -ge ${String(STEADY_S)} ]; then break
+  elif [ $((now - since)) -ge ${String(MIN_STABLE_S)} ]; then break
   fi
   [ "$now" -lt "$end" ] || failed reason=not-steady state=$state
   sleep 1
@@ -45,7 +47,7 @@ finish_done revision=$revision instances=$running
   };
 }
 
-/** It changes nothing: what was lost is asked again. */
-function look(): Body {
+/** The step changes nothing, so a lost result is reported as `not-done` and the step is sent again. */
+function buildCheck(): ScriptBody {
   return { uses: [], body: 'finish 0 not-done\n' };
 }

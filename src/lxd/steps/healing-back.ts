@@ -1,24 +1,24 @@
-/** `cluster.healing_threshold` to what it was before the run. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { lookAtHealing, setHealing, thresholdText } from '../shell/healing.ts';
-import { settingMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that restores `cluster.healing_threshold` to its value from before the run. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildHealingCheck, buildSetHealingScript, formatThreshold } from '../shell/healing.ts';
+import { settingTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'healing-back'>;
+type HealingBackParams = StepParamsOf<'healing-back'>;
 
-export const healingBack: Verb<Call> = {
+export const healingBack: StepType<HealingBackParams> = {
   effect: 'idempotent',
-  timeoutMs: settingMs,
-  believedEarly: true,
-  text,
-  look,
+  timeoutMs: settingTimeoutMs,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
-function text({ thresholdS }: Call): Body {
-  return setHealing('0', thresholdText(thresholdS));
+function buildScript({ thresholdS }: HealingBackParams): ScriptBody {
+  return buildSetHealingScript('0', formatThreshold(thresholdS));
 }
 
-function look({ thresholdS }: Call): Body {
-  return lookAtHealing('0', thresholdText(thresholdS));
+function buildCheck({ thresholdS }: HealingBackParams): ScriptBody {
+  return buildHealingCheck('0', formatThreshold(thresholdS));
 }

@@ -1,24 +1,24 @@
-/** `cluster.healing_threshold` to 0, while the run lasts. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { lookAtHealing, setHealing, thresholdText } from '../shell/healing.ts';
-import { settingMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that sets `cluster.healing_threshold` to 0 for the duration of the run. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildHealingCheck, buildSetHealingScript, formatThreshold } from '../shell/healing.ts';
+import { settingTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'healing-off'>;
+type HealingOffParams = StepParamsOf<'healing-off'>;
 
-export const healingOff: Verb<Call> = {
+export const healingOff: StepType<HealingOffParams> = {
   effect: 'idempotent',
-  timeoutMs: settingMs,
-  believedEarly: true,
-  text,
-  look,
+  timeoutMs: settingTimeoutMs,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
-function text({ thresholdS }: Call): Body {
-  return setHealing(thresholdText(thresholdS), '0');
+function buildScript({ thresholdS }: HealingOffParams): ScriptBody {
+  return buildSetHealingScript(formatThreshold(thresholdS), '0');
 }
 
-function look({ thresholdS }: Call): Body {
-  return lookAtHealing(thresholdText(thresholdS), '0');
+function buildCheck({ thresholdS }: HealingOffParams): ScriptBody {
+  return buildHealingCheck(formatThreshold(thresholdS), '0');
 }

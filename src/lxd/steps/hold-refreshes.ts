@@ -1,25 +1,28 @@
-/** Hold refreshes of the snap. A hold that was there before stays as it is. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { HELD } from '../shell/hold.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that holds refreshes of the LXD snap. An existing hold is left unchanged. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { READ_REFRESH_HOLD } from '../shell/hold.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'hold-refreshes'>;
+type HoldRefreshesParams = StepParamsOf<'hold-refreshes'>;
 
-export const holdRefreshes: Verb<Call> = {
+export const holdRefreshes: StepType<HoldRefreshesParams> = {
   effect: 'idempotent',
-  timeoutMs: shortMs,
-  believedEarly: true,
-  text,
-  look,
+  timeoutMs: shortTimeoutMs,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
-/** The mark stays while it is unknown whether the hold was set: without it, our hold would later be treated as an operator's, and never released. */
-function text(): Body {
+/**
+ * The file `$mark` is kept if it is unknown whether the hold was set. Without that file, Lockstep would later mistake
+ * its own hold for an operator's and never release it.
+ */
+function buildScript(): ScriptBody {
   return {
     uses: [],
-    body: `${HELD}case $held in
+    body: `${READ_REFRESH_HOLD}case $held in
   2) failed reason=snap-list ;;
   0) if [ -e "$mark" ]; then already own=yes; else already own=no; fi ;;
 esac
@@ -33,10 +36,10 @@ finish_done own=yes
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: [],
-    body: `${HELD}case $held in 0) finish_done ;; 1) finish 0 not-done ;; *) finish 0 unknown ;; esac
+    body: `${READ_REFRESH_HOLD}case $held in 0) finish_done ;; 1) finish 0 not-done ;; *) finish 0 unknown ;; esac
 `,
   };
 }

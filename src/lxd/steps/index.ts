@@ -1,7 +1,11 @@
-/** Every verb, in the order in which a run may come to it. */
+/**
+ * The registry of step types, in the order in which a run may reach them. `steps/` has one file per step type, with its
+ * traits, its script and its postcondition check. The script builder and the shared fragments are in `../shell/`, and
+ * the read-only probe is in `../probe/`.
+ */
 import type { StepKind } from '../../domain/plan/step.ts';
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import type { StepType } from './step-definition.ts';
 import { askSnapd } from './ask-snapd.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';
 import { awaitReady } from './await-ready.ts';
@@ -27,7 +31,7 @@ import { stopServing } from './stop-serving.ts';
 import { tidyUpgrade } from './tidy-upgrade.ts';
 import { writePatch } from './write-patch.ts';
 
-export const VERBS: { readonly [K in StepKind]: Verb<CallOf<K>> } = {
+export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> } = {
   'healing-off': healingOff,
   'end-change': endChange,
   'ask-snapd': askSnapd,

@@ -1,35 +1,40 @@
 /**
- * The staged file over the installed snap, with instances kept: to LXD it is a refresh. On a member that waits for the others snapd's change
- * does not end before they are there, so what counts is the revision, and an LXD that answers. Never asked for the revision that is there:
- * snapd would do it all again, with one more restart.
+ * Step that installs the staged file over the installed snap. LXD treats this as a refresh, so instances keep running.
+ * On a member that waits for the others, snapd's change cannot finish until they are upgraded, so success means that
+ * the revision is installed and LXD responds. The revision is never requested if it is already installed, because snapd
+ * would reinstall it and restart LXD again.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { FIND_SESSION, snapState, snapCommand, PATIENCE_S } from '../shell/snapd.ts';
-import { STORE } from '../shell/store.ts';
-import { ANSWERS, COUNT_INSTANCES, UPGRADE } from '../shell/upgrade.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
-import { UNIT } from '../probe/prologue.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { FIND_SESSION, buildSnapState, buildSnapRequest, BLOCKED_RETRY_TIMEOUT_S } from '../shell/snapd.ts';
+import { STORE_ACCESS } from '../shell/store.ts';
+import { CHECK_RESPONDING, COUNT_INSTANCES, UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
+import { SERVICE_UNIT } from '../probe/prologue.ts';
 
-type Call = CallOf<'install-staged'>;
+type InstallStagedParams = StepParamsOf<'install-staged'>;
 
-export const installStaged: Verb<Call> = {
+export const installStaged: StepType<InstallStagedParams> = {
   effect: 'idempotent',
-  timeoutMs: waitedMs,
+  timeoutMs: waitTimeoutMs,
   startsDaemon: true,
-  /** snapd makes one change at a time. */
-  joins: true,
-  text,
-  look,
+  /** snapd runs only one change at a time. */
+  joinsPreviousAttempt: true,
+  buildScript,
+  buildCheck,
 };
 
-const ASK = snapCommand('install', '$mode "$staged_file"', "*' find signatures '*) refused reason=no-signature ;;");
+const REQUEST_INSTALL = buildSnapRequest(
+  'install',
+  '$mode "$staged_file"',
+  "*' find signatures '*) refused reason=no-signature ;;",
+);
 
 /**
- * `follow_change` watches the snap's `current` link for a few seconds, which costs snapd nothing while it works. Once the new revision is
- * linked, a request to its socket starts LXD sooner than the snap's activation service would. LXD holds the request until it can answer,
- * so nothing polls while it starts, and the time at which it `answered` is exact.
+ * `follow_change` polls the snap's `current` symlink for a few seconds, which puts no load on snapd. Once the new
+ * revision is linked, a request to the socket starts LXD sooner than the snap's activation service would. LXD holds the
+ * request until it can answer, so no polling is needed during startup and the time in `$answered` is exact.
  */
 const FOLLOW_CHANGE = `started= answered=
 follow_change() {
@@ -47,25 +52,31 @@ follow_change() {
 answered_ago() { [ -z "$answered" ] || echo "answered-ms-ago=$((($(date +%s%N) - answered) / 1000000))"; }
 `;
 
-/** `stopped_ago` prints how long ago the snap's stop script signalled the LXD that served, in ms; nothing where that is not known. */
+/**
+ * `stopped_ago` prints how many ms ago the snap's stop script signaled the previously online LXD. It prints no time if
+ * that is unknown.
+ */
 const STOPPED_AGO = `stopped_ago() {
   [ "$served" = yes ] || { echo "served=$served"; return; }
   [ "$failures" = 0 ] || return
-  line=$(timeout -k 1 5 journalctl -u ${UNIT} --since "@$begun" -o short-iso-precise --no-pager -q | grep -am1 'Stop reason is')
+  line=$(timeout -k 1 5 journalctl -u ${SERVICE_UNIT} --since "@$begun" -o short-iso-precise --no-pager -q | grep -am1 'Stop reason is')
   [ -n "$line" ] && at=$(date -d "\${line%% *}" +%s%N) && echo "stopped-ms-ago=$((($(date +%s%N) - at) / 1000000))"
 }
 `;
 
-/** How many instances run is noted once, just before. A change that fails is asked for once more. */
-function text({ revision, waitS, settles }: Call): Body {
-  const there = settles === true ? '[ -z "$change" ]' : 'answers';
+/**
+ * The number of running instances is recorded once, just before the installation. A failed snapd change is retried
+ * once.
+ */
+function buildScript({ revision, waitS, settles }: InstallStagedParams): ScriptBody {
+  const isComplete = settles === true ? '[ -z "$change" ]' : 'answers';
   return {
     uses: ['processes', 'state', 'ready'],
-    body: `${snapState(revision)}${FIND_SESSION}${UPGRADE}${STORE}${COUNT_INSTANCES}${ANSWERS}${ASK}${FOLLOW_CHANGE}${STOPPED_AGO}snap_state || failed reason=snapd
-[ "$revision" = "$wanted" ] && ${there} && already revision=$revision
+    body: `${buildSnapState(revision)}${FIND_SESSION}${UPGRADE_SETUP}${STORE_ACCESS}${COUNT_INSTANCES}${CHECK_RESPONDING}${REQUEST_INSTALL}${FOLLOW_CHANGE}${STOPPED_AGO}snap_state || failed reason=snapd
+[ "$revision" = "$wanted" ] && ${isComplete} && already revision=$revision
 remembered || refused reason=not-prepared
 begun=$(date +%s) asked= failures=0 served=unknown
-end=$((begun + ${waitText(waitS)})) patience=$((begun + ${String(PATIENCE_S)}))
+end=$((begun + ${formatWaitSeconds(waitS)})) patience=$((begun + ${String(BLOCKED_RETRY_TIMEOUT_S)}))
 if [ "$revision" != "$wanted" ]; then
   close_store || failed reason=store
   if [ -z "$old_instances" ]; then count_instances; echo "instances=$running" >>"$notes_file" || failed reason=write; fi
@@ -74,7 +85,7 @@ fi
 while :; do
   if snap_state; then
     if [ "$revision" = "$wanted" ]; then
-      ${there} && break
+      ${isComplete} && break
     elif [ -z "$change" ]; then
       [ -z "$asked" ] || failures=$((failures + 1))
       [ "$failures" -lt 2 ] || failed reason=change-failed change=$asked revision=$revision
@@ -90,14 +101,14 @@ finish_done revision=$revision change=\${asked:-none} seconds=$(($(date +%s) - b
   };
 }
 
-/** A change that has not led there yet says neither. */
-function look({ revision, settles }: Call): Body {
-  const there = settles === true ? '[ -z "$change" ]' : 'answers';
+/** Reports `unknown` while a snapd change is in progress and has not reached the target state. */
+function buildCheck({ revision, settles }: InstallStagedParams): ScriptBody {
+  const isComplete = settles === true ? '[ -z "$change" ]' : 'answers';
   return {
     uses: ['processes', 'state'],
-    body: `${snapState(revision)}${ANSWERS}snap_state || finish 0 unknown reason=snapd
+    body: `${buildSnapState(revision)}${CHECK_RESPONDING}snap_state || finish 0 unknown reason=snapd
 if [ "$revision" = "$wanted" ]; then
-  ${there} && finish_done revision=$revision
+  ${isComplete} && finish_done revision=$revision
   finish 0 unknown reason=not-there revision=$revision
 fi
 [ -z "$change" ] || finish 0 unknown change=$change revision=$revision

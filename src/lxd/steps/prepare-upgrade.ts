@@ -1,44 +1,47 @@
 /**
- * Everything that an upgrade needs on a member before the first one changes. What has to be put back is written down first, once: asked
- * again, also after another run that did not tidy up, what they say stays.
+ * Step that prepares a member for an upgrade before any member changes version. It first saves the settings that must
+ * be restored later. The saved values are kept if the step runs again, even after another run that did not clean up.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { snapState } from '../shell/snapd.ts';
-import { STORE } from '../shell/store.ts';
-import { FIND_UNAVAILABLE, FOLLOWS, UPGRADE } from '../shell/upgrade.ts';
-import { type Body, targetText } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildSnapState } from '../shell/snapd.ts';
+import { STORE_ACCESS } from '../shell/store.ts';
+import { FIND_UNAVAILABLE, READ_TRACKING, UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { type ScriptBody, encodeTarget } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'prepare-upgrade'>;
+type PrepareUpgradeParams = StepParamsOf<'prepare-upgrade'>;
 
-export const prepareUpgrade: Verb<Call> = {
+export const prepareUpgrade: StepType<PrepareUpgradeParams> = {
   effect: 'idempotent',
-  /** Some questions to snapd on a busy host, and perhaps a copy of 120 MB. */
+  /** Allows for several snapd requests on a busy host, and possibly for copying 120 MB. */
   timeoutMs: () => 240_000,
-  believedEarly: true,
-  text,
-  look,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
 const CHANNEL = /^[a-z0-9][a-z0-9./-]{0,60}$/;
 
-function channelText({ channel = '' }: Call): string {
+function requireValidChannel({ channel = '' }: PrepareUpgradeParams): string {
   if (channel !== '' && !CHANNEL.test(channel)) throw new Error('not a channel');
   return channel;
 }
 
-/** A hard link takes no room, and can't be made to another disk. snapd removes the old file once it has two newer ones. */
-const KEEP_OLD = `keep_old() {
+/**
+ * `keep_old` keeps the current snap file in the staging directory, because snapd deletes it once there are two newer
+ * revisions. It uses a hard link to save space, and copies the file if it is on another file system.
+ */
+const KEEP_PREVIOUS_SNAP = `keep_old() {
   old="$R/var/lib/snapd/snaps/lxd_$revision.snap"
   [ "$revision" != "$wanted" ] && [ -s "$old" ] && [ ! -e "$G/\${old##*/}" ] || return 0
   ln "$old" "$G/" 2>/dev/null || cp "$old" "$G/" || { rm -f "$G/\${old##*/}"; return 1; }
 }
 `;
 
-function text(call: Call): Body {
+function buildScript(params: PrepareUpgradeParams): ScriptBody {
   return {
     uses: ['state', 'ready'],
-    body: `${snapState(call.revision)}${UPGRADE}${STORE}${FOLLOWS}${FIND_UNAVAILABLE}${KEEP_OLD}to='${channelText(call)}'
+    body: `${buildSnapState(params.revision)}${UPGRADE_SETUP}${STORE_ACCESS}${READ_TRACKING}${FIND_UNAVAILABLE}${KEEP_PREVIOUS_SNAP}to='${requireValidChannel(params)}'
 [ -d "$G" ] || refused reason=not-staged
 snap_state && follows || failed reason=snapd
 if ! remembered; then
@@ -50,7 +53,7 @@ if ! remembered; then
   old_channel=$channel old_cohort=$cohort
   [ "$cohort" != no ] || [ ! -s "$cohort_file" ] || old_cohort=$(first_line "$cohort_file")
   case ,$notes, in *,held,*) ;; *) old_hold=no ;; esac
-  if is_ready && find_unavailable ${targetText(call.member)}; then old_unavailable=$unavailable; fi
+  if is_ready && find_unavailable ${encodeTarget(params.member)}; then old_unavailable=$unavailable; fi
 fi
 printf '%s\\n' "store=$old_store" "channel=$old_channel" "cohort=$old_cohort" "hold=$old_hold" "unavailable=$old_unavailable" \\
   >"$G/.prepared" || failed reason=write
@@ -68,10 +71,10 @@ finish_done store=$old_store
   };
 }
 
-function look(call: Call): Body {
+function buildCheck(params: PrepareUpgradeParams): ScriptBody {
   return {
     uses: [],
-    body: `${snapState(call.revision)}${UPGRADE}${STORE}${FOLLOWS}to='${channelText(call)}'
+    body: `${buildSnapState(params.revision)}${UPGRADE_SETUP}${STORE_ACCESS}${READ_TRACKING}to='${requireValidChannel(params)}'
 remembered || finish 0 not-done
 store_state && follows || finish 0 unknown reason=snapd
 [ "$store" = offline ] || finish 0 not-done store=open

@@ -1,40 +1,40 @@
 /**
- * Another revision of the snap, with instances kept. `snap refresh` ends in a call that hangs for as long as LXD waits for others,
- * so it is asked for with `--no-wait` and its change is watched, side by side on all members. Never `snap revert`, which takes the
- * path of a host's shutdown; holds are neither set nor released here.
+ * Step that refreshes the snap to another revision while instances keep running. `snap refresh` blocks for as long as
+ * LXD waits for other members, so the step passes `--no-wait` and polls the change, on all members in parallel. It
+ * never uses `snap revert`, which stops LXD as for a host shutdown. It neither sets nor releases refresh holds.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { FIND_SESSION, snapState, PATIENCE_S, snapCommand } from '../shell/snapd.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { FIND_SESSION, buildSnapState, BLOCKED_RETRY_TIMEOUT_S, buildSnapRequest } from '../shell/snapd.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'refresh'>;
+type RefreshParams = StepParamsOf<'refresh'>;
 
-export const refresh: Verb<Call> = {
+export const refresh: StepType<RefreshParams> = {
   effect: 'idempotent',
-  timeoutMs: waitedMs,
+  timeoutMs: waitTimeoutMs,
   startsDaemon: true,
-  /** snapd makes one change at a time. */
-  joins: true,
-  text,
-  look,
+  /** snapd runs only one change at a time. */
+  joinsPreviousAttempt: true,
+  buildScript,
+  buildCheck,
 };
 
-const ASK = snapCommand(
+const REQUEST_REFRESH = buildSnapRequest(
   'refresh',
   'lxd --revision="$wanted" $mode',
   "*'network error'*|*' dial tcp'*|*' contact '*' store'*|*'marked offline'*|*'too many requests'*) why=store ;;",
 );
 
-/** A change that failed is asked for once more: the start of the older LXD can undo its own installation. */
-function text({ revision, waitS }: Call): Body {
+/** A failed snapd change is retried once, because the startup of the older LXD can make snapd undo the installation. */
+function buildScript({ revision, waitS }: RefreshParams): ScriptBody {
   return {
     uses: [],
-    body: `${snapState(revision)}${FIND_SESSION}${ASK}snap_state || failed reason=snapd
+    body: `${buildSnapState(revision)}${FIND_SESSION}${REQUEST_REFRESH}snap_state || failed reason=snapd
 [ "$revision" = "$wanted" ] && [ -z "$change" ] && already revision=$revision
 begun=$(date +%s) asked= failures=0
-end=$((begun + ${waitText(waitS)})) patience=$((begun + ${String(PATIENCE_S)}))
+end=$((begun + ${formatWaitSeconds(waitS)})) patience=$((begun + ${String(BLOCKED_RETRY_TIMEOUT_S)}))
 while :; do
   if snap_state && [ -z "$change" ]; then
     [ "$revision" = "$wanted" ] && break
@@ -51,11 +51,11 @@ finish_done revision=$revision change=\${asked:-none}
   };
 }
 
-/** A change that has not ended by now says neither. */
-function look({ revision }: Call): Body {
+/** Reports `unknown` while a snapd change is still in progress. */
+function buildCheck({ revision }: RefreshParams): ScriptBody {
   return {
     uses: [],
-    body: `${snapState(revision)}snap_state || finish 0 unknown reason=snapd
+    body: `${buildSnapState(revision)}snap_state || finish 0 unknown reason=snapd
 [ -z "$change" ] || finish 0 unknown change=$change revision=$revision
 [ "$revision" = "$wanted" ] && finish_done revision=$revision
 finish 0 not-done revision=$revision

@@ -1,24 +1,24 @@
-/** Release our own hold; another one stays. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { HELD } from '../shell/hold.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that releases the refresh hold if Lockstep placed it. Any other hold is kept. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { READ_REFRESH_HOLD } from '../shell/hold.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'release-hold'>;
+type ReleaseHoldParams = StepParamsOf<'release-hold'>;
 
-export const releaseHold: Verb<Call> = {
+export const releaseHold: StepType<ReleaseHoldParams> = {
   effect: 'idempotent',
-  timeoutMs: shortMs,
-  believedEarly: true,
-  text,
-  look,
+  timeoutMs: shortTimeoutMs,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
-function text(): Body {
+function buildScript(): ScriptBody {
   return {
     uses: [],
-    body: `${HELD}[ -e "$mark" ] || already own=no
+    body: `${READ_REFRESH_HOLD}[ -e "$mark" ] || already own=no
 case $held in
   2) failed reason=snap-list ;;
   0) timeout -k 1 60 snap refresh --unhold lxd || failed reason=snap-refresh-unhold ;;
@@ -29,7 +29,7 @@ finish_done
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: [],
     body: `if [ -e "$C/lockstep/hold" ]; then finish 0 not-done; fi

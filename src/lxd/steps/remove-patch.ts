@@ -1,26 +1,26 @@
-/** Taking the run's own patch file away, and asserting that none is left. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { patchFile } from '../shell/patch-file.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that removes the run's own patch file and verifies that no patch file remains. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildPatchVariables } from '../shell/patch-file.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'remove-patch'>;
+type RemovePatchParams = StepParamsOf<'remove-patch'>;
 
-export const removePatch: Verb<Call> = {
+export const removePatch: StepType<RemovePatchParams> = {
   effect: 'idempotent',
-  timeoutMs: shortMs,
-  believedEarly: true,
-  /** Our own file must not act under the hands of whoever has the member by now. */
-  goesWhereHeld: true,
-  text,
-  look,
+  timeoutMs: shortTimeoutMs,
+  trustsEarlyCheck: true,
+  /** This run's patch file must not take effect while another installation is working on the member. */
+  bypassesLock: true,
+  buildScript,
+  buildCheck,
 };
 
-function text({ run }: Call): Body {
+function buildScript({ run }: RemovePatchParams): ScriptBody {
   return {
     uses: ['patch'],
-    body: `${patchFile(run)}[ -d "$D" ] && [ -x "$D" ] || failed reason=no-database
+    body: `${buildPatchVariables(run)}[ -d "$D" ] && [ -x "$D" ] || failed reason=no-database
 rm -f "$draft" || failed reason=draft
 if own_patch; then
   rm -f "$patch" || failed reason=remove
@@ -34,10 +34,10 @@ already
   };
 }
 
-function look({ run }: Call): Body {
+function buildCheck({ run }: RemovePatchParams): ScriptBody {
   return {
     uses: ['patch'],
-    body: `${patchFile(run)}[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
+    body: `${buildPatchVariables(run)}[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
 if own_patch || [ -e "$draft" ]; then finish 0 not-done; fi
 some_patch && finish 0 unknown file=foreign
 finish_done

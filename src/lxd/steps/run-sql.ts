@@ -1,46 +1,53 @@
 /**
- * The guarded statements through a serving member's live database. Owns their order: count first, send only what is still as it
- * was read, count again. Never connects to the socket of a member that does not serve. What was cut off between sending and
- * counting says nothing, and a look decides; by then the deadline is over, so nothing of it can act any more.
+ * Step that runs the guarded SQL statements against the live database of an online member. It counts the matching rows,
+ * sends the statements only if the rows are still as observed, and counts again. It sends no SQL to a member that is
+ * not online. If the script is interrupted between sending and counting, the postcondition check decides the outcome.
+ * By then the statements' deadline has passed, so they can no longer take effect.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
 import type { PatchParams } from '../../domain/plan/step.ts';
-import { DEADLINE, guardOf, LONGEST_LIFE_S } from '../shell/guard.ts';
-import { waitedMs } from '../timeouts.ts';
-import { wholeNumber, type Body, type LibraryPart } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/guard.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatBoundedInt, type ScriptBody, type LibraryPart } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'run-sql'>;
+type RunSqlParams = StepParamsOf<'run-sql'>;
 
-export const runSql: Verb<Call> = {
+export const runSql: StepType<RunSqlParams> = {
   effect: 'once',
-  timeoutMs: ({ statements }) => waitedMs({ waitS: Math.max(...statements.map(({ lifetimeS }) => lifetimeS)) }),
-  believedEarly: true,
-  text,
-  look,
+  timeoutMs: ({ statements }) => waitTimeoutMs({ waitS: Math.max(...statements.map(({ lifetimeS }) => lifetimeS)) }),
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
 const USES: readonly LibraryPart[] = ['state', 'ready', 'sql'];
 
-/** One line per statement: target, number of rows, guard. Nothing in it needs quoting inside JSON or double quotes. */
-function statementLines(statements: readonly PatchParams[]): string {
+/**
+ * Formats one line per statement: target count, number of rows, schema version, row IDs and guard condition. None of
+ * these needs quoting in JSON or inside double quotes.
+ */
+function formatStatementLines(statements: readonly PatchParams[]): string {
   if (statements.length === 0 || statements.length > 100) throw new Error('no statement to run');
   return statements
     .map((patch) => {
       if (patch.oldCounts.includes(patch.target)) throw new Error('an old count is the target');
-      const target = wholeNumber(patch.target, 1, 99_999);
-      const rows = wholeNumber(new Set(patch.rowIds).size, 1, 1000);
-      return `${target} ${rows} ${wholeNumber(patch.schema, 1, 99_999)} ${patch.rowIds.map((id) => wholeNumber(id, 1, 999_999_999)).join(',')} ${guardOf(patch)}\n`;
+      const target = formatBoundedInt(patch.target, 1, 99_999);
+      const rows = formatBoundedInt(new Set(patch.rowIds).size, 1, 1000);
+      return `${target} ${rows} ${formatBoundedInt(patch.schema, 1, 99_999)} ${patch.rowIds.map((id) => formatBoundedInt(id, 1, 999_999_999)).join(',')} ${buildRowCondition(patch)}\n`;
     })
     .join('');
 }
 
-/** `survey` leaves the number of rows at their target (`right`), still as read (`old`), and of all (`total`). */
-function survey(statements: readonly PatchParams[]): string {
+/**
+ * Defines `survey`, which counts the rows that have the target value (`$right`), the rows that are still as observed
+ * (`$old`), and all affected rows (`$total`).
+ */
+function buildSurvey(statements: readonly PatchParams[]): string {
   return `statements() {
 cat <<'STATEMENTS'
-${statementLines(statements)}STATEMENTS
+${formatStatementLines(statements)}STATEMENTS
 }
 survey() {
   right=0 old=0 total=0
@@ -57,22 +64,22 @@ LINES
 `;
 }
 
-function text({ run, statements }: Call): Body {
+function buildScript({ run, statements }: RunSqlParams): ScriptBody {
   if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
-  const life = wholeNumber(Math.min(...statements.map(({ lifetimeS }) => lifetimeS)), 1, LONGEST_LIFE_S);
+  const ttl = formatBoundedInt(Math.min(...statements.map(({ lifetimeS }) => lifetimeS)), 1, MAX_PATCH_TTL_S);
   return {
     uses: USES,
     body: `notes="$C/lockstep/${run}"
-${survey(statements)}is_ready || refused reason=not-serving
+${buildSurvey(statements)}is_ready || refused reason=not-serving
 survey || failed reason=read
 [ "$right" = "$total" ] && already rows=$right
 [ $((right + old)) = "$total" ] || refused reason=rows-changed right=$right old=$old of=$total
 now=$(date +%s)
 case $now in ''|*[!0-9]*) failed reason=clock ;; esac
-deadline=$((now + ${life}))
+deadline=$((now + ${ttl}))
 mkdir -p "$notes" || failed reason=notes
 while read -r target rows schema ids guard; do
-  statement="UPDATE nodes SET api_extensions=$target WHERE $guard ${DEADLINE} $deadline"
+  statement="UPDATE nodes SET api_extensions=$target WHERE $guard ${DEADLINE_CLAUSE} $deadline"
   echo "$statement" >>"$notes/live.sql" || failed reason=notes
   ask_sql "$statement" || { echo; finish 1 unknown reason=no-answer; }
   echo
@@ -86,10 +93,10 @@ finish_done rows=$right
   };
 }
 
-function look({ statements }: Call): Body {
+function buildCheck({ statements }: RunSqlParams): ScriptBody {
   return {
     uses: USES,
-    body: `${survey(statements)}is_ready || finish 0 unknown reason=not-serving
+    body: `${buildSurvey(statements)}is_ready || finish 0 unknown reason=not-serving
 survey || finish 0 unknown reason=read
 [ "$right" = "$total" ] && finish_done rows=$right
 [ $((right + old)) = "$total" ] && finish 0 not-done right=$right old=$old

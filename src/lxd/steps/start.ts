@@ -1,26 +1,27 @@
-/** Starting LXD and its sockets, together on all members. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { UNIT } from '../probe/prologue.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that starts LXD and its sockets, on all members in parallel. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { SERVICE_UNIT } from '../probe/prologue.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'start'>;
+type StartParams = StepParamsOf<'start'>;
 
-export const start: Verb<Call> = {
+export const start: StepType<StartParams> = {
   effect: 'idempotent',
-  timeoutMs: shortMs,
+  timeoutMs: shortTimeoutMs,
   startsDaemon: true,
-  believedEarly: true,
-  text,
-  look,
+  trustsEarlyCheck: true,
+  buildScript,
+  buildCheck,
 };
 
 /**
- * Without waiting for readiness: a member of a cluster that starts may wait for the others. Told at once, since the instances' outage
- * lasts until then; a unit that systemd gave up (too many starts) is told again with its count forgotten.
+ * The script does not wait for readiness, because a starting member may wait for the others. It requests the start
+ * immediately, because stopped instances stay down until then. If the unit has failed, for example at systemd's start
+ * limit, the script resets it and starts it once more.
  */
-function text(): Body {
+function buildScript(): ScriptBody {
   return {
     uses: ['state', 'units'],
     body: `start_all || failed reason=systemctl-start
@@ -30,7 +31,7 @@ while :; do
   case $state in active|activating|reloading) finish_done state=$state ;; esac
   if [ "$state" = failed ] && [ "$again" = yes ]; then
     again=no
-    timeout -k 1 5 systemctl reset-failed ${UNIT}
+    timeout -k 1 5 systemctl reset-failed ${SERVICE_UNIT}
     start_all || failed reason=systemctl-start
     continue
   fi
@@ -41,7 +42,7 @@ done
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: ['state'],
     body: `active_state || finish 0 unknown reason=systemctl

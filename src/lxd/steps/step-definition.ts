@@ -1,23 +1,41 @@
-/** All that is known of one kind of step. Each has a file of its own in `verbs`. */
-import type { StepCall } from '../../domain/plan/step.ts';
-import type { VerbFacts } from '../../domain/plan/step-type.ts';
-import type { Body } from '../shell/build.ts';
+/** The complete definition of a step type. Each step type has its own file in this folder. */
+import type { StepParams } from '../../domain/plan/step.ts';
+import type { StepTraits } from '../../domain/plan/step-type.ts';
+import type { ScriptBody } from '../shell/build.ts';
 
-export interface Verb<Call extends StepCall = StepCall> extends VerbFacts<Call> {
-  /** What its member runs. The same call always gives the same text: its digest is what is approved. Throws on values that no planner may give. */
-  text(call: Call): Body;
-  /** Only reads, and says `done`, `not-done` or `unknown`: for a step whose outcome was lost. */
-  look(call: Call): Body;
-  /** Once its effect is there, what may still run of it changes nothing. A stop could still end what a later stage starts. */
-  readonly believedEarly?: true;
-  /** A second sending joins what the first has begun: that something is missing counts at once. */
-  readonly joins?: true;
-  /** Its traces on a member carry the run's id, so that nobody else can have left them. */
-  readonly leavesTraces?: true;
-  /** It goes also to a member that another installation has taken meanwhile. */
-  readonly goesWhereHeld?: true;
-  /** What makes it fail may be over in a moment: the run then waits for a person, and its approval goes on counting. */
-  readonly mayClear?: true;
-  /** The reason with which this wait ends before its time, on a sign that can mislead. */
-  readonly endsEarly?: string;
+export interface StepType<Params extends StepParams = StepParams> extends StepTraits<Params> {
+  /**
+   * Builds the script that the member runs. The same params must always give the same script, because the approval is
+   * bound to its digest. Throws on params that no planner should produce.
+   */
+  buildScript(params: Params): ScriptBody;
+  /**
+   * Builds the read-only postcondition check, which reports `done`, `not-done` or `unknown`. It is used when a step's
+   * outcome was lost.
+   */
+  buildCheck(params: Params): ScriptBody;
+  /**
+   * A successful postcondition check can be trusted before the step's timeout expires, because the rest of the script
+   * changes nothing. Never set this on stop steps: a late stop could kill a daemon that a later stage has started.
+   */
+  readonly trustsEarlyCheck?: true;
+  /**
+   * Sending the step again joins the work of the first attempt, so a `not-done` check result can be acted on without
+   * waiting for the timeout.
+   */
+  readonly joinsPreviousAttempt?: true;
+  /** The files that the step leaves on a member contain the run ID, so they prove that this run executed the step. */
+  readonly leavesRunArtifacts?: true;
+  /** The step is sent even if another installation has locked the member in the meantime. */
+  readonly bypassesLock?: true;
+  /**
+   * The cause of a failure may be temporary. The run pauses for an operator instead of failing, and its approval stays
+   * valid.
+   */
+  readonly mayFailTransiently?: true;
+  /**
+   * The `reason` that this waiting step reports when it gives up early on evidence that may be misleading. The engine
+   * may then repeat the wait.
+   */
+  readonly earlyExitReason?: string;
 }

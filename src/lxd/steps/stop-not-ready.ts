@@ -1,38 +1,44 @@
 /**
- * Stopping an LXD that is not ready, without its instances. It ignores SIGTERM until it is aligned and then shuts down, so it is ended
- * with SIGKILL, after the unit and behind the word `crashed` in LXD's state file, which keeps the snap's stop script from ending LXCFS
- * under running containers. Activation is stopped first, as for one that serves.
+ * Step that stops an LXD that is not ready, without stopping its instances. Such a daemon defers SIGTERM until the
+ * cluster's versions are consistent and then shuts down, so the step uses SIGKILL. It first writes `crashed` to LXD's
+ * state file and stops the unit. That state keeps the snap's stop script from killing LXCFS under running containers.
+ * Socket activation is stopped before all of this, as in `stop-serving`.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { UNIT } from '../probe/prologue.ts';
-import { STOPPED_FOR_GOOD_LOOK } from '../shell/stopped.ts';
-import { shortMs } from '../timeouts.ts';
-import type { Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { SERVICE_UNIT } from '../probe/prologue.ts';
+import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped.ts';
+import { shortTimeoutMs } from '../timeouts.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'stop-not-ready'>;
+type StopNotReadyParams = StepParamsOf<'stop-not-ready'>;
 
-export const stopNotReady: Verb<Call> = {
+export const stopNotReady: StepType<StopNotReadyParams> = {
   effect: 'idempotent',
-  timeoutMs: (call, member) => (member.phase === 'stopped' ? shortMs() : KILL_MS),
+  timeoutMs: (params, member) => (member.phase === 'stopped' ? shortTimeoutMs() : KILL_TIMEOUT_MS),
   proves: 'stopped',
-  text,
-  look,
+  buildScript,
+  buildCheck,
 };
 
-const KILL_MS = 120_000;
-/** A starting daemon accepts requests and lets them hang. One that does so after this many seconds may be serving under load. */
-const YOUNG_S = 30;
+const KILL_TIMEOUT_MS = 120_000;
+/**
+ * A starting daemon accepts requests and lets them hang. A daemon that still does so after this many seconds may be
+ * online but overloaded.
+ */
+const STARTUP_WINDOW_S = 30;
 
 /**
- * The daemon stands still (SIGSTOP) from before the word is written until the unit is down, and only then it is killed. One that ends
- * earlier, by itself or by our hand, has its start script write that file anew: for a moment it is empty, and a stop script that reads
- * it then takes the stop for the host's shutdown. The script is believed to have read the word when `systemctl stop` comes back, or
- * when systemd has gone on to signals, as it does where the daemon belongs to the unit's control group. The word in the file of a
- * daemon that lives is ours, from a sending that was cut off; so is a daemon that still stands with its unit down, if its pid was
- * noted. Any other daemon is killed only if it has just started, says that it is not ready, or refuses the connection.
+ * The daemon is frozen with SIGSTOP before `crashed` is written, and is killed only after the unit is down. If it
+ * exited earlier, its start script would rewrite the state file, and a stop script that read the briefly empty file
+ * would assume a host shutdown. The stop script is assumed to have read the state once `systemctl stop` returns, or
+ * once systemd has moved on to signals, which happens if the daemon is in the unit's control group.
+ *
+ * Two situations are left over from an interrupted attempt of this step: `crashed` in the state file of a live daemon,
+ * and a frozen daemon with a recorded PID whose unit is down. Any other daemon is killed only if it has just started,
+ * reports that it is not ready, or refuses the connection.
  */
-function text(): Body {
+function buildScript(): ScriptBody {
   return {
     uses: ['processes', 'state', 'ready', 'units'],
     body: `standing="$C/lockstep/standing"
@@ -59,13 +65,13 @@ stop_activation || failed reason=sockets
 mkdir -p "$C/lockstep" || failed reason=folder
 end=$(($(date +%s) + 90)) killed=0 target=
 may_end() { case $(first_line "$C/state") in ''|crashed) ;; *) return 1 ;; esac; }
-is_young() { born=$(stat -c %Y "$C/lxd.pid") && [ $(($(date +%s) - born)) -lt ${String(YOUNG_S)} ]; }
+is_young() { born=$(stat -c %Y "$C/lxd.pid") && [ $(($(date +%s) - born)) -lt ${String(STARTUP_WINDOW_S)} ]; }
 go_on() { [ -z "$target" ] || signal CONT "$target"; }
 trap 'go_on; exit 1' HUP INT TERM
 has_read() {
-  timeout -k 1 10 systemctl stop ${UNIT}
+  timeout -k 1 10 systemctl stop ${SERVICE_UNIT}
   case $? in 0) state=inactive; return 0 ;; 124|125|137) ;; *) return 1 ;; esac
-  case $(timeout -k 1 5 systemctl show ${UNIT} --property=SubState) in
+  case $(timeout -k 1 5 systemctl show ${SERVICE_UNIT} --property=SubState) in
     SubState=stop) [ "$(date +%s)" -lt "$end" ] && has_read ;;
     SubState=stop-*|SubState=final-*|SubState=dead|SubState=failed) return 0 ;;
     *) return 1 ;;
@@ -107,6 +113,6 @@ finish_done killed=$killed state=$state lxcfs=$after
   };
 }
 
-function look(): Body {
-  return STOPPED_FOR_GOOD_LOOK;
+function buildCheck(): ScriptBody {
+  return STOPPED_AND_DEACTIVATED_CHECK;
 }

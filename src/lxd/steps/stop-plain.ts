@@ -1,26 +1,26 @@
-/** `snap stop lxd`, which shuts instances down. */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { STOPPED_LOOK } from '../shell/stopped.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+/** Step that runs `snap stop lxd`, which also shuts down the instances. */
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { STOPPED_CHECK } from '../shell/stopped.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'stop-plain'>;
+type StopPlainParams = StepParamsOf<'stop-plain'>;
 
-export const stopPlain: Verb<Call> = {
+export const stopPlain: StepType<StopPlainParams> = {
   effect: 'idempotent',
-  timeoutMs: waitedMs,
+  timeoutMs: waitTimeoutMs,
   proves: 'stopped',
-  text,
-  look,
+  buildScript,
+  buildCheck,
 };
 
-function text({ waitS }: Call): Body {
+function buildScript({ waitS }: StopPlainParams): ScriptBody {
   return {
     uses: ['processes', 'state'],
     body: `active_state || failed reason=systemctl
 [ "$state" = inactive ] && no_daemon && already
-timeout -k 5 ${waitText(waitS)} snap stop lxd
+timeout -k 5 ${formatWaitSeconds(waitS)} snap stop lxd
 code=$?
 case $code in
   0) ;;
@@ -35,6 +35,6 @@ finish_done
   };
 }
 
-function look(): Body {
-  return STOPPED_LOOK;
+function buildCheck(): ScriptBody {
+  return STOPPED_CHECK;
 }

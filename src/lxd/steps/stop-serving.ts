@@ -1,27 +1,30 @@
 /**
- * Stopping an LXD that serves, without its instances. A serving daemon is ended with SIGTERM.
- * Activation is stopped first: one client's connection would start everything again; from then on asking is harmless too.
- * An LXCFS has to be left: the stop script ends the newest when it takes the stop for the host's shutdown. Which one it is does not
- * matter, since each start of LXD may have brought another.
+ * Step that stops an online LXD with SIGTERM, without stopping its instances. Socket activation is stopped first, so
+ * that neither a client nor the step's own requests can start LXD again. The step then verifies that an LXCFS is still
+ * running, because the snap's stop script kills the newest one if it assumes a host shutdown. Any LXCFS will do, since
+ * each start of LXD may launch a new one.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { STOPPED_FOR_GOOD_LOOK } from '../shell/stopped.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'stop-serving'>;
+type StopServingParams = StepParamsOf<'stop-serving'>;
 
-export const stopServing: Verb<Call> = {
+export const stopServing: StepType<StopServingParams> = {
   effect: 'idempotent',
-  timeoutMs: waitedMs,
+  timeoutMs: waitTimeoutMs,
   proves: 'stopped',
-  text,
-  look,
+  buildScript,
+  buildCheck,
 };
 
-/** Two texts may follow each other on a daemon that is ending: the mark tells the second that the signal was sent. */
-function text({ waitS }: Call): Body {
+/**
+ * The script may be sent again while the daemon is shutting down. The `terminated` file tells the second attempt that
+ * the signal was already sent.
+ */
+function buildScript({ waitS }: StopServingParams): ScriptBody {
   return {
     uses: ['processes', 'state', 'ready', 'units'],
     body: `sent="$C/lockstep/terminated"
@@ -43,7 +46,7 @@ if [ "$(first_line "$sent")" != "$serving" ]; then
   mkdir -p "$C/lockstep" && echo "$serving" >"$sent" || failed reason=mark
   signal TERM "$serving" || failed reason=signal
 fi
-end=$(($(date +%s) + ${waitText(waitS)}))
+end=$(($(date +%s) + ${formatWaitSeconds(waitS)}))
 while :; do
   active_state || state=unknown
   [ "$state" = failed ] && failed reason=unit-failed
@@ -59,6 +62,6 @@ finish_done pid=$serving lxcfs=$after
   };
 }
 
-function look(): Body {
-  return STOPPED_FOR_GOOD_LOOK;
+function buildCheck(): ScriptBody {
+  return STOPPED_AND_DEACTIVATED_CHECK;
 }

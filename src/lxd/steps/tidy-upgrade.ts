@@ -1,36 +1,39 @@
 /**
- * What an upgrade has changed beside LXD, put back: at its end, and where it came to none. The member's own revision tells which of both it
- * is: channel and hold stay the new ones only where the new LXD is. The store comes first, whatever becomes of the rest.
+ * Step that restores the settings that an upgrade changed, whether the upgrade finished or not. The member's revision
+ * decides what is restored: the new channel and hold are kept only if the new LXD is installed. Snap store access is
+ * handled first, so that a later failure does not affect it.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
-import { snapState } from '../shell/snapd.ts';
-import { STORE } from '../shell/store.ts';
-import { FOLLOWS, TIDY_UP, UPGRADE } from '../shell/upgrade.ts';
-import { waitedMs } from '../timeouts.ts';
-import { waitText, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { buildSnapState } from '../shell/snapd.ts';
+import { STORE_ACCESS } from '../shell/store.ts';
+import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from '../shell/upgrade.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
+import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'tidy-upgrade'>;
+type TidyUpgradeParams = StepParamsOf<'tidy-upgrade'>;
 
-export const tidyUpgrade: Verb<Call> = {
+export const tidyUpgrade: StepType<TidyUpgradeParams> = {
   effect: 'idempotent',
-  timeoutMs: (call) => waitedMs(call) + SNAPD_MS,
-  /** By the lock on the folder: the second finds it gone. */
-  joins: true,
-  text,
-  look,
+  timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_TIMEOUT_MS,
+  /**
+   * Attempts are serialized by `flock` on the staging directory, and the second attempt finds the directory removed.
+   */
+  joinsPreviousAttempt: true,
+  buildScript,
+  buildCheck,
 };
 
-/** For the questions to snapd around the waiting. */
-const SNAPD_MS = 180_000;
+/** Extra time for the snapd requests before and after the wait. */
+const SNAPD_TIMEOUT_MS = 180_000;
 
-function text({ revision, waitS }: Call): Body {
+function buildScript({ revision, waitS }: TidyUpgradeParams): ScriptBody {
   return {
     uses: ['state', 'ready', 'sql'],
-    body: `${snapState(revision)}${UPGRADE}${STORE}${FOLLOWS}${TIDY_UP}[ -d "$G" ] && {
-  flock -w ${waitText(waitS)} 9 || waiting reason=tidying
+    body: `${buildSnapState(revision)}${UPGRADE_SETUP}${STORE_ACCESS}${READ_TRACKING}${RESTORE_SETTINGS}[ -d "$G" ] && {
+  flock -w ${formatWaitSeconds(waitS)} 9 || waiting reason=tidying
   [ -d "$G" ] || already
-  tidy_up ${waitText(waitS)}
+  tidy_up ${formatWaitSeconds(waitS)}
   rm -rf "$G" || failed reason=remove
   finish_done $left $store_note
 } 9<"$G"
@@ -40,11 +43,11 @@ failed reason=remove
   };
 }
 
-function look(): Body {
+function buildCheck(): ScriptBody {
   return {
     uses: [],
     body: `wanted=
-${UPGRADE}if [ -e "$G" ]; then finish 0 not-done; fi
+${UPGRADE_SETUP}if [ -e "$G" ]; then finish 0 not-done; fi
 finish_done
 `,
   };

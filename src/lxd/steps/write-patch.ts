@@ -1,40 +1,42 @@
 /**
- * Writing the file with the guarded statement, which LXD runs when it starts next. It is created with `ln`, which never overwrites; it
- * carries a deadline, so that a forgotten one does nothing; a foreign file is never touched.
+ * Step that writes `patch.global.sql` with the guarded statement, which LXD runs on its next start. The file is created
+ * with `ln`, which never overwrites, and a patch file from any other source is never touched. The statement has a
+ * deadline, so that a forgotten file has no effect.
  */
-import type { CallOf } from '../../domain/plan/step-type.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import type { PatchParams } from '../../domain/plan/step.ts';
-import { wholeBackup } from '../shell/backup-folder.ts';
-import { DEADLINE, guardOf, LONGEST_LIFE_S } from '../shell/guard.ts';
-import { thresholdText } from '../shell/healing.ts';
-import { patchFile } from '../shell/patch-file.ts';
-import { databaseMs, shortMs } from '../timeouts.ts';
-import { wholeNumber, type Body } from '../shell/build.ts';
-import type { Verb } from './step-definition.ts';
+import { buildBackupCheck } from '../shell/backup-folder.ts';
+import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/guard.ts';
+import { formatThreshold } from '../shell/healing.ts';
+import { buildPatchVariables } from '../shell/patch-file.ts';
+import { estimateDatabaseReadMs, shortTimeoutMs } from '../timeouts.ts';
+import { formatBoundedInt, type ScriptBody } from '../shell/build.ts';
+import type { StepType } from './step-definition.ts';
 
-type Call = CallOf<'write-patch'>;
+type WritePatchParams = StepParamsOf<'write-patch'>;
 
-export const writePatch: Verb<Call> = {
+export const writePatch: StepType<WritePatchParams> = {
   effect: 'once',
-  /** It checks the copy's hash once more. */
-  timeoutMs: (_call, member) => Math.max(shortMs(), Math.round(shortMs() / 2 + databaseMs(member))),
-  believedEarly: true,
-  leavesTraces: true,
-  text,
-  look,
+  /** Includes time to verify the backup's hash again. */
+  timeoutMs: (_params, member) =>
+    Math.max(shortTimeoutMs(), Math.round(shortTimeoutMs() / 2 + estimateDatabaseReadMs(member))),
+  trustsEarlyCheck: true,
+  leavesRunArtifacts: true,
+  buildScript,
+  buildCheck,
 };
 
-function text({ run, patch }: Call): Body {
-  const life = wholeNumber(patch.lifetimeS, 1, LONGEST_LIFE_S);
-  const healing = healingStatement(patch);
-  const more = healing === null ? '' : ' "$healing $deadline;"';
+function buildScript({ run, patch }: WritePatchParams): ScriptBody {
+  const ttl = formatBoundedInt(patch.lifetimeS, 1, MAX_PATCH_TTL_S);
+  const healing = buildHealingStatement(patch);
+  const healingArgument = healing === null ? '' : ' "$healing $deadline;"';
   return {
     uses: ['patch'],
-    body: `${patchFile(run)}statement="${guardedStatement(patch)}"
+    body: `${buildPatchVariables(run)}statement="${buildGuardedStatement(patch)}"
 ${healing === null ? '' : `healing="${healing}"\n`}[ -d "$D" ] || refused reason=no-database
 [ -e "$D/patch.local.sql" ] && refused reason=patch-local
 [ -e "$D/lxd_recovery_db.tar.gz" ] && refused reason=recovery-tarball
-${wholeBackup(run)}whole || refused reason=no-verified-backup
+${buildBackupCheck(run)}whole || refused reason=no-verified-backup
 now=$(date +%s)
 case $now in ''|*[!0-9]*) failed reason=clock ;; esac
 if own_patch; then
@@ -47,10 +49,10 @@ if own_patch; then
 elif some_patch; then
   foreign reason=patch-exists
 fi
-deadline=$((now + ${life}))
+deadline=$((now + ${ttl}))
 mkdir -p "$notes" && echo "writing $deadline" >>"$notes/patch.log" || failed reason=notes
 rm -f "$draft"
-printf '%s\\n' "$mark" "$statement $deadline;"${more} >"$draft" || failed reason=write
+printf '%s\\n' "$mark" "$statement $deadline;"${healingArgument} >"$draft" || failed reason=write
 chmod 0600 "$draft" && sync "$draft" || { rm -f "$draft"; failed reason=write; }
 cp "$draft" "$notes/patch.sql" || { rm -f "$draft"; failed reason=notes; }
 if ! ln "$draft" "$patch"; then
@@ -65,30 +67,39 @@ finish_done deadline=$deadline
   };
 }
 
-/** The statement up to its deadline. Throws on values that would not be a guard. */
-export function guardedStatement(patch: PatchParams): string {
+/**
+ * Builds the UPDATE statement without the value of its deadline. Throws on values that would make the guard
+ * ineffective.
+ */
+export function buildGuardedStatement(patch: PatchParams): string {
   if (patch.oldCounts.includes(patch.target)) throw new Error('an old count is the target');
   if (patch.mayRaise !== true && patch.oldCounts.some((count) => count < patch.target)) {
     throw new Error('an old count is not above the target');
   }
   return [
-    `UPDATE nodes SET api_extensions=${wholeNumber(patch.target, 1, 99_999)}`,
-    `WHERE ${guardOf(patch)}`,
-    DEADLINE,
+    `UPDATE nodes SET api_extensions=${formatBoundedInt(patch.target, 1, 99_999)}`,
+    `WHERE ${buildRowCondition(patch)}`,
+    DEADLINE_CLAUSE,
   ].join(' ');
 }
 
-/** The line after it: healing off while members come back one after the other. Null when there is nothing to switch off. */
-function healingStatement({ healingS }: PatchParams): string | null {
+/**
+ * Builds the second statement, which disables cluster healing while the members come back one by one. Returns null if
+ * there is nothing to disable.
+ */
+function buildHealingStatement({ healingS }: PatchParams): string | null {
   if (healingS === undefined) return null;
-  return `UPDATE config SET value='0' WHERE key='cluster.healing_threshold' AND value='${thresholdText(healingS)}' ${DEADLINE}`;
+  return `UPDATE config SET value='0' WHERE key='cluster.healing_threshold' AND value='${formatThreshold(healingS)}' ${DEADLINE_CLAUSE}`;
 }
 
-/** The file is there: done. Gone, but known to have been written: done too, it was taken. Half way: nobody can tell. */
-function look({ run }: Call): Body {
+/**
+ * Reports `done` if the patch file exists, or if it is gone but logged as written, which means that LXD consumed it.
+ * Reports `unknown` if the log shows an unfinished write.
+ */
+function buildCheck({ run }: WritePatchParams): ScriptBody {
   return {
     uses: ['patch'],
-    body: `${patchFile(run)}[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
+    body: `${buildPatchVariables(run)}[ -d "$D" ] && [ -x "$D" ] || finish 0 unknown reason=no-database
 own_patch && finish_done file=there
 some_patch && finish 0 not-done file=foreign
 last=

@@ -1,14 +1,18 @@
 /** What to do about a check of `doctor` that a member fails. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import type { MemberObservation, Reach } from '../../domain/observation/observation.ts';
-import { MARKER_PATH } from '../../domain/diagnosis/held.ts';
-import { holderWords } from '../markers.ts';
+import type { MemberObservation, Reachability } from '../../domain/observation/observation.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
+import { formatLockHolders } from '../markers.ts';
 
-type Member = Pick<MemberObservation, 'member' | 'host' | 'port'>;
-type Refused = Exclude<Reach, { readonly kind: 'answered' }>;
+type MemberAddress = Pick<MemberObservation, 'member' | 'host' | 'port'>;
+type FailedReach = Exclude<Reachability, { readonly kind: 'answered' }>;
 
-export function reachFaultWords({ name, ssh }: ClusterConfig, member: Member, reach: Refused): string {
+export function formatConnectivityHint(
+  { name, ssh }: ClusterConfig,
+  member: MemberAddress,
+  reach: FailedReach,
+): string {
   const login = `ssh ${ssh.user}@${member.host}`;
   switch (reach.kind) {
     case 'timed-out':
@@ -17,7 +21,7 @@ export function reachFaultWords({ name, ssh }: ClusterConfig, member: Member, re
     case 'unreachable':
       return `Check that ${member.host}:${member.port} answers: ${login}`;
     case 'host-key-refused':
-      return hostKeyWords(name, ssh.knownHostsPath, member, reach.reason);
+      return formatHostKeyHint(name, ssh.knownHostsPath, member, reach.reason);
     case 'auth-failed':
       return `Put the public key of Lockstep into authorized_keys of ${ssh.user} on ${member.member}.`;
     case 'sudo-refused':
@@ -31,11 +35,11 @@ export function reachFaultWords({ name, ssh }: ClusterConfig, member: Member, re
   }
 }
 
-function hostKeyWords(
+function formatHostKeyHint(
   cluster: string,
   knownHosts: string,
-  { member, host }: Member,
-  reason: Extract<Reach, { readonly kind: 'host-key-refused' }>['reason'],
+  { member, host }: MemberAddress,
+  reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'],
 ): string {
   switch (reason) {
     case 'unknown':
@@ -51,65 +55,65 @@ function hostKeyWords(
   }
 }
 
-export function noSnapWords(member: string, install: 'not-a-snap' | 'absent'): string {
+export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
   return install === 'not-a-snap'
     ? 'LXD here is not the snap; Lockstep knows the snap alone.'
     : `Install the LXD snap on ${member}, or take it out of the configuration.`;
 }
 
 /** What goes on without a command, poorer. */
-const WITHOUT: Readonly<Record<string, string>> = {
+const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
   curl: 'LXD is asked through its command line, which is slower',
   sqlite3: 'the tables of a member whose LXD does not answer can’t be read',
 };
 
 /** Null for a command without which nothing works. */
-export function withoutWords(command: string): string | null {
-  return WITHOUT[command] ?? null;
+export function findMissingCommandEffect(command: string): string | null {
+  return OPTIONAL_COMMAND_EFFECTS[command] ?? null;
 }
 
-export function missingCommandsWords(
+export function formatMissingCommandsHint(
   member: string,
   missing: readonly { readonly name: string; readonly package: string }[],
 ): string {
   const names = missing.map(({ name }) => {
-    const without = withoutWords(name);
-    return without === null ? name : `${name} (without it ${without})`;
+    const effect = findMissingCommandEffect(name);
+    return effect === null ? name : `${name} (without it ${effect})`;
   });
   const packages = [...new Set(missing.map((each) => each.package))].join(' ');
   return `Not found there: ${names.join(', ')}. On ${member}: sudo apt install ${packages}`;
 }
 
-export function noMarkerWords(): string {
-  return `Something lies at ${MARKER_PATH} that is no marker: find out who put it there and remove it.`;
+export function formatInvalidLockFileHint(): string {
+  return `Something lies at ${LOCK_FILE_PATH} that is no marker: find out who put it there and remove it.`;
 }
 
-export function heldWords(marker: Parameters<typeof holderWords>[0][number]): string {
-  return `Held by ${holderWords([marker])}: finish or abort that run there, or wait for its deadline.`;
+export function formatLockedHint(lock: Parameters<typeof formatLockHolders>[0][number]): string {
+  return `Held by ${formatLockHolders([lock])}: finish or abort that run there, or wait for its deadline.`;
 }
 
 /** `offsetMs`: above 0 where the member's clock is ahead; null where it could not be read. */
-export function clockWords(offsetMs: number | null): string {
+export function formatClockSkewHint(offsetMs: number | null): string {
   if (offsetMs === null) return 'The clock could not be read; type doctor again.';
   const seconds = Math.round(Math.abs(offsetMs) / 1000);
   return `The clock is ${seconds} s ${offsetMs > 0 ? 'ahead' : 'behind'}: check time synchronisation (timedatectl).`;
 }
 
 /** On Lockstep's own disk. */
-export function littleRoomWords(freeBytes: number): string {
+export function formatLowDiskSpaceHint(freeBytes: number): string {
   return `${Math.round(freeBytes / 1024 ** 2)} MiB are free: make room, or move the data directory.`;
 }
 
 /** `entry`: at which the chain breaks; 0 where that is not what is wrong. */
-export function damagedTimelineWords(entry: number): string {
-  const what = entry === 0 ? "The timeline's indexes are damaged" : `The timeline's chain breaks at entry ${entry}`;
-  return `${what}: restore the data directory from a copy.`;
+export function formatCorruptTimelineHint(entry: number): string {
+  const problem = entry === 0 ? "The timeline's indexes are damaged" : `The timeline's chain breaks at entry ${entry}`;
+  return `${problem}: restore the data directory from a copy.`;
 }
 
 /** `opensAt`: ms UTC; null without a timer. */
-export function storeClosedWords(member: string, opensAt: number | null): string {
-  const closed = `The snap store is closed on ${member}, so no snap is refreshed there.`;
+export function formatSnapStoreBlockedHint(member: string, opensAt: number | null): string {
+  const blocked = `The snap store is closed on ${member}, so no snap is refreshed there.`;
   return opensAt === null
-    ? `${closed} If that is not intended: sudo snap unset system store.access`
-    : `${closed} An upgrade closed it until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
+    ? `${blocked} If that is not intended: sudo snap unset system store.access`
+    : `${blocked} An upgrade closed it until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
 }

@@ -2,12 +2,12 @@
 import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
-import { didYouMean, typedWord } from './lines.ts';
+import { didYouMean, quoteInput } from './lines.ts';
 
-type Named = Pick<Incident, 'id' | 'cluster' | 'state'>;
+type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
 
 /** As a new trouble belongs to it. */
-export function openedWords(how: 'opened' | 'joined' | 'reopened', { id, cluster, title }: Incident): string {
+export function formatIncidentOpened(how: 'opened' | 'joined' | 'reopened', { id, cluster, title }: Incident): string {
   return {
     opened: `Opened ${id} on ${cluster}.`,
     joined: `${cluster} has an open incident already: ${id}, ${title}. What comes now belongs to it.`,
@@ -15,7 +15,7 @@ export function openedWords(how: 'opened' | 'joined' | 'reopened', { id, cluster
   }[how];
 }
 
-const DONE: Readonly<Record<IncidentChange['kind'], string>> = {
+const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   acknowledge: 'is acknowledged: you have it',
   mitigate: 'is mitigated',
   resolve: 'is resolved',
@@ -24,87 +24,87 @@ const DONE: Readonly<Record<IncidentChange['kind'], string>> = {
   worsen: 'is worse than it was',
 };
 
-export function incidentChangedWords(incident: IncidentId, change: IncidentChange['kind']): string {
-  return `${incident} ${DONE[change]}.`;
+export function formatIncidentChanged(incident: IncidentId, change: IncidentChange['kind']): string {
+  return `${incident} ${CHANGE_MESSAGES[change]}.`;
 }
 
-export function notNowWords({ id, state }: Named): string {
+export function formatInvalidIncidentTransition({ id, state }: IncidentRef): string {
   return `${id} is ${state}: that can’t be done with it now.`;
 }
 
-export function otherIncidentOpenWords(cluster: ClusterName, other: IncidentId): string {
+export function formatOtherIncidentOpen(cluster: ClusterName, other: IncidentId): string {
   return `${cluster} has another open incident, ${other}; only one at a time.`;
 }
 
-export function nothingNotedTitle(): string {
+export function formatNoteNotAddedTitle(): string {
   return 'Nothing noted';
 }
 
 /** `about`: an incident, a run or a cluster. `entry`: its number, where it is known. */
-export function notedWords(about: string, entry: number | null): string {
+export function formatNoteAdded(about: string, entry: number | null): string {
   return `Noted in the timeline of ${about}${entry === null ? '' : ` as entry ${entry}`}.`;
 }
 
-export function noEntryWords(incident: IncidentId, entry: number): string {
+export function formatEntryNotFound(incident: IncidentId, entry: number): string {
   return `There is no entry ${entry} in the timeline of ${incident}.`;
 }
 
-export function takesClusterWords(act: string, typed: string): string {
-  return `incident ${act} takes a cluster, not ${typedWord(typed)}.`;
+export function formatIncidentExpectsCluster(action: string, typed: string): string {
+  return `incident ${action} takes a cluster, not ${quoteInput(typed)}.`;
 }
 
-export function openNeedsClusterWords(): string {
+export function formatOpenRequiresCluster(): string {
   return 'incident open needs the cluster that it is about.';
 }
 
-export function noteNeedsWords(): string {
+export function formatNoteRequiresText(): string {
   return 'incident note needs the words to keep.';
 }
 
-export function noteExample(incident: IncidentId): string {
+export function formatNoteExample(incident: IncidentId): string {
   return `incident note ${incident} "what happened"`;
 }
 
-export function resolveAsk({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {
+export function buildResolveDialog({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {
   return { title: `Resolve ${id}`, label: 'What it was, and what helped' };
 }
 
-export function whichIncidentTitle(): string {
+export function formatWhichIncidentTitle(): string {
   return 'Which incident?';
 }
 
-export function incidentNamedLaterWords(named: string): string {
+export function formatIncidentMentionedInText(named: string): string {
   return `You name ${named} among other words. Put the one that you mean first.`;
 }
 
-export function severalIncidentsFitWords(incidents: readonly Named[]): string {
-  return `Several incidents fit: ${listed(incidents)}.`;
+export function formatAmbiguousIncident(incidents: readonly IncidentRef[]): string {
+  return `Several incidents fit: ${formatIncidentList(incidents)}.`;
 }
 
-export function severalIncidentsBeginWords(id: string, incidents: readonly Named[]): string {
-  return `Several incidents begin with ${id}: ${listed(incidents)}.`;
+export function formatAmbiguousIncidentPrefix(id: string, incidents: readonly IncidentRef[]): string {
+  return `Several incidents begin with ${id}: ${formatIncidentList(incidents)}.`;
 }
 
-export function noSuchIncidentWords(id: string, near: string | null): string {
-  return `There is no incident ${id}.${didYouMean(near)}`;
+export function formatIncidentNotFound(id: string, suggestion: string | null): string {
+  return `There is no incident ${id}.${didYouMean(suggestion)}`;
 }
 
 /** `group`: the cluster or the run that was named. */
-export function noIncidentFitsWords(
-  fits: readonly IncidentState[],
-  newest: Named | undefined,
+export function formatNoMatchingIncident(
+  states: readonly IncidentState[],
+  newest: IncidentRef | undefined,
   group: string | undefined,
 ): string {
-  const ofGroup = group === undefined ? '' : ` of ${group}`;
-  if (newest === undefined) return `There has been no incident${ofGroup} yet.`;
-  return `No incident${ofGroup} is ${fits.join(' or ')}; the newest, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
+  const scope = group === undefined ? '' : ` of ${group}`;
+  if (newest === undefined) return `There has been no incident${scope} yet.`;
+  return `No incident${scope} is ${states.join(' or ')}; the newest, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
 }
 
-const MOST = 8;
+const MAX_LISTED = 8;
 
-function listed(incidents: readonly Named[]): string {
+function formatIncidentList(incidents: readonly IncidentRef[]): string {
   return incidents
-    .slice(0, MOST)
+    .slice(0, MAX_LISTED)
     .map(({ id, cluster, state }) => `${id} (${cluster}, ${state})`)
     .join(', ');
 }

@@ -1,5 +1,5 @@
 /** What a refusal says in its heading: what is not done, and with what. */
-export type NotDone =
+export type RefusedAction =
   | 'abort'
   | 'approve'
   | 'reject'
@@ -13,7 +13,7 @@ export type NotDone =
   | 'change'
   | 'change-watch';
 
-const ACTS: Readonly<Record<NotDone, string>> = {
+const TITLE_PREFIXES: Readonly<Record<RefusedAction, string>> = {
   abort: 'Not aborting',
   approve: 'Not approving',
   reject: 'Not rejecting',
@@ -28,12 +28,13 @@ const ACTS: Readonly<Record<NotDone, string>> = {
   'change-watch': 'Not changing the watch of',
 };
 
-export function notDone(act: NotDone, about: string): string {
-  return `${ACTS[act]} ${about}`;
+export function formatRefusedActionTitle(action: RefusedAction, target: string): string {
+  return `${TITLE_PREFIXES[action]} ${target}`;
 }
 
 /** Refused before its command began. */
-export function notDoing(command: string, cluster: string | null): string {
-  if (cluster !== null && (command === 'recover' || command === 'upgrade')) return notDone(command, cluster);
+export function formatRefusedCommandTitle(command: string, cluster: string | null): string {
+  if (cluster !== null && (command === 'recover' || command === 'upgrade'))
+    return formatRefusedActionTitle(command, cluster);
   return cluster === null ? `Not doing ${command}` : `Not doing ${command} on ${cluster}`;
 }

@@ -1,43 +1,43 @@
 /** Why a run can't be planned for that moment. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { momentWords, spanFaultWords } from '../spans.ts';
+import { formatScheduledTime, formatTimeError } from '../spans.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { AccessSays } from '../../domain/message-params/access.ts';
-import type { MomentFault } from '../../domain/time/duration-errors.ts';
-import { accessWords } from '../access.ts';
-import { typedWord } from './lines.ts';
+import type { AccessDenialParams } from '../../domain/message-params/access.ts';
+import type { TimeError } from '../../domain/time/duration-errors.ts';
+import { formatAccessDenied } from '../access.ts';
+import { quoteInput } from './lines.ts';
 
-export type StartFault =
-  | { readonly of: 'unread'; readonly typed: string; readonly fault: MomentFault }
+export type StartTimeError =
+  | { readonly of: 'unread'; readonly typed: string; readonly fault: TimeError }
   | { readonly of: 'over' | 'passed' | 'too-far'; readonly at: number }
   | { readonly of: 'no-window'; readonly cluster: ClusterName }
-  | { readonly of: 'outside'; readonly at: number; readonly window: AccessSays };
+  | { readonly of: 'outside'; readonly at: number; readonly window: AccessDenialParams };
 
-export function startFaultWords(fault: StartFault): string {
-  switch (fault.of) {
+export function formatStartTimeError(error: StartTimeError): string {
+  switch (error.of) {
     case 'unread':
-      return `${typedWord(fault.typed)} ${spanFaultWords(fault.fault)}.`;
+      return `${quoteInput(error.typed)} ${formatTimeError(error.fault)}.`;
     case 'over':
-      return `${momentWords(fault.at)} is over.`;
+      return `${formatScheduledTime(error.at)} is over.`;
     case 'passed':
-      return `The start time, ${momentWords(fault.at)}, passed while the plan was being prepared.`;
+      return `The start time, ${formatScheduledTime(error.at)}, passed while the plan was being prepared.`;
     case 'too-far':
-      return `${momentWords(fault.at)} is more than 30 days ahead.`;
+      return `${formatScheduledTime(error.at)} is more than 30 days ahead.`;
     case 'no-window':
-      return `Cluster ${fault.cluster} has no change window.`;
+      return `Cluster ${error.cluster} has no change window.`;
     case 'outside':
-      return `${momentWords(fault.at)} is outside of the change window. ${accessWords(fault.window)}`;
+      return `${formatScheduledTime(error.at)} is outside of the change window. ${formatAccessDenied(error.window)}`;
     default:
-      return assertNever(fault);
+      return assertNever(error);
   }
 }
 
-export function otherStartWords(isOutside: boolean): string {
+export function formatStartTimeHint(isOutside: boolean): string {
   return isOutside
     ? 'Name a moment within it, or take the next one with --at window.'
     : 'Name a moment in UTC, as in --at "tue 02:00".';
 }
 
-export function laterStartWords(): string {
+export function formatLaterStartHint(): string {
   return 'Choose a later time, or leave out --at to start on approval.';
 }

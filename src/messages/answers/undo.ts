@@ -3,10 +3,10 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Run } from '../../domain/run/run.ts';
 
 /** `rows-are-true`: it wrote what each LXD has. */
-export type NoUndo = 'other-cluster' | 'not-over' | 'rows-are-true' | 'no-patch';
+export type RollbackBlocker = 'other-cluster' | 'not-over' | 'rows-are-true' | 'no-patch';
 
-export function noUndoWords({ id, state }: Pick<Run, 'id' | 'state'>, why: NoUndo): string {
-  switch (why) {
+export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, reason: RollbackBlocker): string {
+  switch (reason) {
     case 'other-cluster':
       return `${id} is a run on another cluster.`;
     case 'not-over':
@@ -16,10 +16,10 @@ export function noUndoWords({ id, state }: Pick<Run, 'id' | 'state'>, why: NoUnd
     case 'no-patch':
       return `${id} wrote no patch. To go to another version: --strategy planned-downgrade or align-revision, with --to.`;
     default:
-      return assertNever(why);
+      return assertNever(reason);
   }
 }
 
-export function needsRollbackWords(): string {
+export function formatOfRequiresRollback(): string {
   return '--of names the run to undo and goes with --strategy rollback.';
 }

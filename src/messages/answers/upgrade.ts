@@ -1,8 +1,8 @@
 /** Why there is nothing to upgrade to, or not with what the members were given; and what can be done. */
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
-import { type Phrase, lxd, phrase } from '../../domain/common/rich-text.ts';
+import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 
-export type NoTarget =
+export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
   | { readonly of: 'no-version'; readonly to: string }
   /** `channel`: a user's text. */
@@ -23,61 +23,61 @@ export type NoTarget =
       readonly switchTo: string | null;
     };
 
-export function noTargetWords(says: NoTarget): string {
-  switch (says.of) {
+export function formatUpgradeTargetError(error: UpgradeTargetError): string {
+  switch (error.of) {
     case 'several-architectures':
       return 'The members have several architectures, and each counts its revisions by itself.';
     case 'no-version':
-      return `No channel has LXD ${says.to} now, and no member keeps it.`;
+      return `No channel has LXD ${error.to} now, and no member keeps it.`;
     case 'no-channel':
-      return `The store lists no channel ${says.channel} for LXD, or could not be asked.`;
+      return `The store lists no channel ${error.channel} for LXD, or could not be asked.`;
     case 'no-track':
-      return `LXD ${says.version} is not of the track that the members follow, and the store has no track for it. snapd's next refresh would replace it.`;
+      return `LXD ${error.version} is not of the track that the members follow, and the store has no track for it. snapd's next refresh would replace it.`;
     case 'store-silent':
-      return `What the channel has could not be asked on ${says.member ?? 'any member'}${says.why === null ? '' : `: ${says.why}`}.`;
+      return `What the channel has could not be asked on ${error.member ?? 'any member'}${error.why === null ? '' : `: ${error.why}`}.`;
     case 'store-closed':
-      return `The snap store is closed on ${says.member}, so the newest release of its channel is unknown.`;
+      return `The snap store is closed on ${error.member}, so the newest release of its channel is unknown.`;
     case 'there-already': {
-      const { revision, version, isNewest } = says;
-      const what = version === null ? `revision ${revision}` : `LXD ${version} (revision ${revision})`;
-      return isNewest ? `Every member has the newest of its channel: ${what}.` : `Every member has ${what}.`;
+      const { revision, version, isNewest } = error;
+      const release = version === null ? `revision ${revision}` : `LXD ${version} (revision ${revision})`;
+      return isNewest ? `Every member has the newest of its channel: ${release}.` : `Every member has ${release}.`;
     }
     default:
-      return says satisfies never;
+      return error satisfies never;
   }
 }
 
-export function noTargetNext(cluster: ClusterName, says: NoTarget): Phrase {
-  switch (says.of) {
+export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTargetError): RichText {
+  switch (error.of) {
     case 'several-architectures':
-      return phrase`Name the version: ${lxd(`upgrade ${cluster} --to 5.21.4`)}`;
+      return richText`Name the version: ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
-      return phrase`Name its revision, as in ${lxd(`upgrade ${cluster} --to 32455`)}`;
+      return richText`Name its revision, as in ${lxdCommand(`upgrade ${cluster} --to 32455`)}`;
     case 'no-channel':
     case 'no-track':
-      return phrase`List the channels on a member (snap info lxd) and name one, as in ${lxd(`upgrade ${cluster} --to 5.21/stable`)}`;
+      return richText`List the channels on a member (snap info lxd) and name one, as in ${lxdCommand(`upgrade ${cluster} --to 5.21/stable`)}`;
     case 'store-silent':
-      return `Look on ${says.member ?? 'a member'}: snap refresh --list`;
+      return `Look on ${error.member ?? 'a member'}: snap refresh --list`;
     case 'store-closed':
-      return says.revision === null
-        ? phrase`See when it reopens: ${lxd(`status ${cluster}`)}`
-        : phrase`To finish the upgrade: ${lxd(`upgrade ${cluster} --to ${says.revision}`)}`;
+      return error.revision === null
+        ? richText`See when it reopens: ${lxdCommand(`status ${cluster}`)}`
+        : richText`To finish the upgrade: ${lxdCommand(`upgrade ${cluster} --to ${error.revision}`)}`;
     case 'there-already':
-      if (says.switchTo !== null)
-        return `To change only the channel, on each member: sudo snap switch lxd --channel=${says.switchTo}`;
-      return says.isNewest
-        ? phrase`For another one: ${lxd(`upgrade ${cluster} --to VERSION`)}`
-        : lxd(`status ${cluster}`);
+      if (error.switchTo !== null)
+        return `To change only the channel, on each member: sudo snap switch lxd --channel=${error.switchTo}`;
+      return error.isNewest
+        ? richText`For another one: ${lxdCommand(`upgrade ${cluster} --to VERSION`)}`
+        : lxdCommand(`status ${cluster}`);
     default:
-      return says satisfies never;
+      return error satisfies never;
   }
 }
 
-export function otherFileWords(member: MemberName): string {
+export function formatSnapFileMismatch(member: MemberName): string {
   return `${member} was given another file than the others for the same revision. Nothing of it is used.`;
 }
 
 /** What the new LXD lacks stands in the reason, with the command for it. */
-export function mendFirstWords(cluster: ClusterName): Phrase {
-  return phrase`Do that, and ask again: ${lxd(`upgrade ${cluster}`)}`;
+export function formatFixAndRetryHint(cluster: ClusterName): RichText {
+  return richText`Do that, and ask again: ${lxdCommand(`upgrade ${cluster}`)}`;
 }

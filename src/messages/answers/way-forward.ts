@@ -1,8 +1,8 @@
 /** What somebody does next who may not, or not now. */
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
-import { type Phrase, lxd, phrase } from '../../domain/common/rich-text.ts';
+import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 
-export function wayForwardWords(cluster: string, reasons: readonly RefusalReason[]): Phrase {
+export function formatAccessDeniedHint(cluster: string, reasons: readonly RefusalReason[]): RichText {
   const code = reasons[0]?.code;
   if (code === 'own-approval') {
     // Who that is stands with the reason.
@@ -14,5 +14,5 @@ export function wayForwardWords(cluster: string, reasons: readonly RefusalReason
   if (code === 'outside-change-window') {
     return 'Wait for the window, or let a person named for break-glass approve with --break-glass "reason".';
   }
-  return phrase`Ask a person who may, or type ${lxd(`status ${cluster}`)}.`;
+  return richText`Ask a person who may, or type ${lxdCommand(`status ${cluster}`)}.`;
 }

@@ -3,25 +3,25 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 
 /** `link`: the text of one. `failure`: as the platform gave it. */
-export type Where =
+export type CardLocation =
   | { readonly at: 'on-its-way' | 'channel' | 'link' }
   | { readonly at: 'stuck'; readonly failure: string };
 
-export function whereWords(where: Where): string {
-  switch (where.at) {
+export function formatCardLocation(location: CardLocation): string {
+  switch (location.at) {
     case 'on-its-way':
       return 'Its card is on its way.';
     case 'stuck':
-      return `Its channel has no card of it yet: ${where.failure}`;
+      return `Its channel has no card of it yet: ${location.failure}`;
     case 'channel':
       return 'Its card is in the cluster’s channel.';
     case 'link':
       return 'See its card';
     default:
-      return assertNever(where);
+      return assertNever(location);
   }
 }
 
-export function waitsForApprovalWords(run: RunId): string {
+export function formatAwaitingApproval(run: RunId): string {
   return `${run} waits for approval.`;
 }

@@ -2,16 +2,20 @@
 import type { CheckData } from '../../domain/json-output.ts';
 import type { Platform } from '../../domain/policy/person.ts';
 
-export const VERDICT_WORDS: Readonly<Record<CheckData['verdict'], string>> = {
+export const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
   safe: 'can be done',
   unsafe: 'would strand the cluster',
   unknown: 'can’t be judged',
 };
 
-const NAMES: Readonly<Record<Platform, string>> = { slack: 'Slack', discord: 'Discord', console: 'The console' };
+const PLATFORM_NAMES: Readonly<Record<Platform, string>> = {
+  slack: 'Slack',
+  discord: 'Discord',
+  console: 'The console',
+};
 
 export function platformName(platform: Platform): string {
-  return NAMES[platform];
+  return PLATFORM_NAMES[platform];
 }
 
 export const ANSWER_CARD = {

@@ -3,43 +3,43 @@ import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { listAll } from '../grammar.ts';
 
-export interface Standing {
+export interface MemberStateEntry {
   readonly member: string;
   readonly state: MemberState;
 }
 
-export function standingsOf({ members }: Diagnosis): readonly Standing[] {
+export function listMemberStates({ members }: Diagnosis): readonly MemberStateEntry[] {
   return members.map(({ member, reachable, phase }) => ({ member, state: reachable ? phase : 'unreachable' }));
 }
 
 /** Longer lists are told by their number. */
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 /** `LXD is down on all 3 members`; null where all of them serve. */
-export function headlineOf(standings: readonly Standing[]): string | null {
-  const silent = standings.filter(({ state }) => state === 'unreachable' || state === 'unknown');
-  const away = standings.filter((one) => one.state !== 'serving' && !silent.includes(one));
-  const said = [
-    ...(away.length === 0
+export function formatOutageHeadline(states: readonly MemberStateEntry[]): string | null {
+  const unresponsive = states.filter(({ state }) => state === 'unreachable' || state === 'unknown');
+  const offline = states.filter((one) => one.state !== 'serving' && !unresponsive.includes(one));
+  const parts = [
+    ...(offline.length === 0
       ? []
-      : [`LXD is ${away.every(isWaiting) ? 'not ready' : 'down'} on ${some(away, standings)}`]),
-    ...(silent.length === 0 ? [] : [silence(silent, standings)]),
+      : [`LXD is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
+    ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
-  return said.length === 0 ? null : said.join(', ');
+  return parts.length === 0 ? null : parts.join(', ');
 }
 
-function isWaiting({ state }: Standing): boolean {
+function isWaiting({ state }: MemberStateEntry): boolean {
   return state === 'waiting';
 }
 
-function some(named: readonly Standing[], all: readonly Standing[]): string {
-  if (named.length === all.length) return all.length === 1 ? 'its only member' : `all ${all.length} members`;
-  return named.length <= MOST_NAMES
-    ? listAll(named.map(({ member }) => member))
-    : `${named.length} of ${all.length} members`;
+function formatMembers(selected: readonly MemberStateEntry[], all: readonly MemberStateEntry[]): string {
+  if (selected.length === all.length) return all.length === 1 ? 'its only member' : `all ${all.length} members`;
+  return selected.length <= MAX_NAMES
+    ? listAll(selected.map(({ member }) => member))
+    : `${selected.length} of ${all.length} members`;
 }
 
-function silence(silent: readonly Standing[], all: readonly Standing[]): string {
-  if (silent.length === all.length && all.length > 1) return 'no member answers';
-  return `${some(silent, all)} ${silent.length === 1 ? 'does' : 'do'} not answer`;
+function formatUnresponsive(unresponsive: readonly MemberStateEntry[], all: readonly MemberStateEntry[]): string {
+  if (unresponsive.length === all.length && all.length > 1) return 'no member answers';
+  return `${formatMembers(unresponsive, all)} ${unresponsive.length === 1 ? 'does' : 'do'} not answer`;
 }

@@ -1,54 +1,54 @@
 /** A run on its card, in full and in a list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { momentWords, describeDuration } from '../spans.ts';
+import { formatScheduledTime, formatDuration } from '../spans.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
-import type { RunSays } from '../../domain/message-params/run.ts';
-import { stageTitle } from '../plans/stages.ts';
-import { lowered, listAll } from '../grammar.ts';
-import { waitsWords } from './plan.ts';
-import { runNoun, describeDowntime, shortVersion } from './values.ts';
-import { stageAt, LEAST_FIRST, leastOf } from '../../domain/run/progress.ts';
+import type { RunEvent } from '../../domain/message-params/run.ts';
+import { formatStageTitle } from '../plans/stages.ts';
+import { lowercaseFirst, listAll } from '../grammar.ts';
+import { formatApprovalHeadline } from './plan.ts';
+import { runNoun, formatDowntime, shortVersion } from './values.ts';
+import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/progress.ts';
 
 /** What is so, before any id. */
-export function headOf(run: Run): string {
-  const act = runNoun(run);
+export function formatRunHeadline(run: Run): string {
+  const noun = runNoun(run);
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':
-      return waitsWords(run.plan, run.approvals.length > 0);
+      return formatApprovalHeadline(run.plan, run.approvals.length > 0);
     case 'approved':
-      return `${act} approved, ${startWords(run)}`;
+      return `${noun} approved, ${formatStart(run)}`;
     case 'running':
-      return `${act === 'upgrade' ? 'upgrading' : 'recovering'}, ${stageWords(run)}`;
+      return `${noun === 'upgrade' ? 'upgrading' : 'recovering'}, ${formatProgress(run)}`;
     case 'paused':
-      return `${act} paused at ${stageWords(run)}`;
+      return `${noun} paused at ${formatProgress(run)}`;
     case 'succeeded':
-      return doneWords(run.plan);
+      return formatSuccess(run.plan);
     case 'accepted':
-      return `${act} ended on a person’s word, not verified`;
+      return `${noun} ended on a person’s word, not verified`;
     case 'failed':
-      return `${act} failed, nothing was changed`;
+      return `${noun} failed, nothing was changed`;
     case 'rolled-back':
-      return `the ${act} was undone`;
+      return `the ${noun} was undone`;
     case 'aborted':
-      return `${act} stopped by a person`;
+      return `${noun} stopped by a person`;
     case 'rejected':
-      return `${act} rejected`;
+      return `${noun} rejected`;
     case 'expired':
-      return `nobody approved the ${act} in time`;
+      return `nobody approved the ${noun} in time`;
     case 'superseded':
-      return `the ${act} gave way to a newer plan`;
+      return `the ${noun} gave way to a newer plan`;
     case 'stale':
-      return `${run.startedAt === null ? 'not started' : 'not continued'}, ${staleWords(run)}`;
+      return `${run.startedAt === null ? 'not started' : 'not continued'}, ${formatStaleReason(run)}`;
     default:
       return assertNever(run.state);
   }
 }
 
-const STALE_REASONS: Readonly<Partial<Record<RunSays['code'], string>>> = {
+const STALE_REASONS: Readonly<Partial<Record<RunEvent['code'], string>>> = {
   'start-missed': 'Lockstep was off at that time',
   'approvals-lapsed': 'its approval no longer counts',
   'approval-expired': 'its approval expired',
@@ -69,48 +69,51 @@ const STALE_REASONS: Readonly<Partial<Record<RunSays['code'], string>>> = {
   'marker-gone': 'its lease was lost',
 };
 
-function staleWords({ explanation }: Run): string {
+function formatStaleReason({ explanation }: Run): string {
   const code = explanation?.[0]?.code;
   return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
 }
 
-function doneWords({ upgrade, givenUp }: Plan): string {
+function formatSuccess({ upgrade, givenUp }: Plan): string {
   if (upgrade !== undefined) return `every member has LXD ${shortVersion(upgrade.version)}`;
   return givenUp === undefined ? 'in step again' : `in step again, without ${givenUp.member}`;
 }
 
-function startWords({ plan }: Run): string {
-  return plan.startsAt === undefined ? 'about to start' : `starts ${momentWords(plan.startsAt)}`;
+function formatStart({ plan }: Run): string {
+  return plan.startsAt === undefined ? 'about to start' : `starts ${formatScheduledTime(plan.startsAt)}`;
 }
 
 /** `step 3 of 5: wait until LXD has taken the patch`; the verification is what comes after the last. */
-function stageWords(run: Run): string {
+function formatProgress(run: Run): string {
   const { stages } = run.plan;
-  const at = stageAt(run);
+  const at = getCurrentStageIndex(run);
   const stage = stages[at];
   if (stage === undefined) return 'the last step: make sure that all is well';
-  return `step ${at + 1} of ${stages.length}: ${lowered(stageTitle(run.plan, stage))}`;
+  return `step ${at + 1} of ${stages.length}: ${lowercaseFirst(formatStageTitle(run.plan, stage))}`;
 }
 
 /** What people noticed of an upgrade. */
-export function gapWords(run: Run): string | null {
+export function formatMeasuredDowntime(run: Run): string | null {
   const ms = isEnded(run.state) ? measuredDowntime(run) : null;
-  return ms === null ? null : `API downtime: ${describeDowntime(ms)}.`;
+  return ms === null ? null : `API downtime: ${formatDowntime(ms)}.`;
 }
 
 /** `m1, m2`; where members differ, or something needs a look, `m1 failed, m2 and m3 done`. */
-export function whereOf(steps: readonly StepRecord[]): string {
+export function formatStageMembers(steps: readonly StepRecord[]): string {
   const members = [...new Set(steps.map(({ member }) => member))];
-  const stateOf = (member: MemberName): StepState => leastOf(steps.filter((step) => step.member === member));
-  const groups = LEAST_FIRST.map((state) => ({ state, names: members.filter((member) => stateOf(member) === state) }));
+  const stateOf = (member: MemberName): StepState => getWorstStepState(steps.filter((step) => step.member === member));
+  const groups = STEP_STATES_WORST_FIRST.map((state) => ({
+    state,
+    names: members.filter((member) => stateOf(member) === state),
+  }));
   const [only, ...others] = groups.filter(({ names }) => names.length > 0);
   if (only === undefined) return '';
   const isPlain = others.length === 0 && (only.state === 'done' || only.state === 'pending');
   if (isPlain) return members.join(', ');
-  return [only, ...others].map(({ state, names }) => `${names.join(', ')} ${WHERE_WORDS[state]}`).join('; ');
+  return [only, ...others].map(({ state, names }) => `${names.join(', ')} ${STEP_STATE_LABELS[state]}`).join('; ');
 }
 
-const WHERE_WORDS: Readonly<Record<StepState, string>> = {
+const STEP_STATE_LABELS: Readonly<Record<StepState, string>> = {
   unknown: 'unknown',
   failed: 'failed',
   started: 'running',
@@ -119,7 +122,7 @@ const WHERE_WORDS: Readonly<Record<StepState, string>> = {
 };
 
 /** `Approved by Ben and Cleo`, `Rejected by Ben: not now`; nothing where nobody decided. */
-export function decidedBy({ approvals }: Run, before: string): string {
+export function formatRunDecision({ approvals }: Run, before: string): string {
   const rejected = approvals.find(({ decision }) => decision === 'reject');
   if (rejected !== undefined) {
     return `${before}Rejected by ${rejected.describedAs}${rejected.reason === null ? '' : `: ${rejected.reason}`}`;
@@ -129,13 +132,13 @@ export function decidedBy({ approvals }: Run, before: string): string {
   return `${before}Approved by ${listAll(approvals.map(({ describedAs }) => describedAs))}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`;
 }
 
-export function tookOf(run: Run, now: number): string | null {
+export function formatRunDuration(run: Run, now: number): string | null {
   if (run.startedAt === null) return null;
-  return describeDuration((run.endedAt ?? now) - run.startedAt);
+  return formatDuration((run.endedAt ?? now) - run.startedAt);
 }
 
 /** `402 → 387 on m1, m2, m3.`, once it is proved. */
-export function countsOf(run: Run): string | null {
+export function formatRecordedCountChange(run: Run): string | null {
   if (run.state !== 'succeeded') return null;
   const before = new Set<number>();
   const after = new Set(run.plan.baseline.targets.map((target) => target.extensions));
@@ -144,15 +147,15 @@ export function countsOf(run: Run): string | null {
   }
   if (before.size === 0 || after.size === 0) return null;
   const members = run.plan.baseline.targets.map(({ member }) => member);
-  const where = run.plan.givenUp === undefined ? nameFew(members) : `in the row of ${run.plan.givenUp.member}`;
+  const where = run.plan.givenUp === undefined ? formatMembers(members) : `in the row of ${run.plan.givenUp.member}`;
   return `${[...before].join(', ')} → ${[...after].join(', ')} ${where}.`;
 }
 
-function nameFew(members: readonly string[]): string {
+function formatMembers(members: readonly string[]): string {
   return members.length <= 6 ? `on ${listAll(members)}` : `on all ${members.length} members`;
 }
 
-export function runsTitle(count: number): string {
+export function formatRunsTitle(count: number): string {
   return count === 1 ? 'One run' : `${count} runs, the newest first`;
 }
 

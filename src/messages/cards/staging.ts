@@ -1,11 +1,11 @@
 /** While the snap of an upgrade is laid ready. */
 
 export const STAGING_CARD = {
-  title: (cluster: string, what: string, ready: number, all: number) =>
-    `${cluster}: getting ${what} ready, ${ready} of ${all} staged`,
+  title: (cluster: string, target: string, ready: number, all: number) =>
+    `${cluster}: getting ${target} ready, ${ready} of ${all} staged`,
   harmless: () => 'Nothing that runs is changed.',
-  ready: (cluster: string, what: string, members: string) =>
-    `${cluster}: ${what} lies ready on ${members}. What it changes is on the next card.`,
+  ready: (cluster: string, target: string, members: string) =>
+    `${cluster}: ${target} lies ready on ${members}. What it changes is on the next card.`,
   brokenOff: (cluster: string) =>
     `${cluster}: getting the upgrade ready was broken off. Nothing that runs was changed.`,
   already: (cluster: string) => `An upgrade of ${cluster} is being prepared already; its card shows how far it is.`,
@@ -17,7 +17,7 @@ export const STAGING_CARD = {
 } as const;
 
 export const PREVIEW_CARD = {
-  title: (cluster: string, what: string) => `${cluster}: dry run of the upgrade to ${what}`,
+  title: (cluster: string, target: string) => `${cluster}: dry run of the upgrade to ${target}`,
   keeps: () => 'none; every member has the file',
   afterStaging: () => 'decided after the download, from the version in the snap',
   tracking: (channel: string | null, hold: boolean) =>

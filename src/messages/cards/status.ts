@@ -1,23 +1,23 @@
 /** How a cluster stands and stood: status, explanation, watch, and the page of the app. */
-import { availabilityOf, type History } from '../../domain/watch/history.ts';
-import { describeDuration } from '../spans.ts';
+import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/history.ts';
+import { formatDuration } from '../spans.ts';
 import { plural, listAll } from '../grammar.ts';
 
-export function availabilityWords(history: History): string {
+export function formatAvailability(history: AvailabilityHistory): string {
   const { inStepMs, outMs, unknownMs } = history;
-  const share = availabilityOf(history);
-  const unknown = unknownMs === 0 ? '' : ` Not seen, so not known: ${describeDuration(unknownMs)}.`;
+  const share = computeAvailability(history);
+  const unknown = unknownMs === 0 ? '' : ` Not seen, so not known: ${formatDuration(unknownMs)}.`;
   if (share === null) return 'Nothing was seen of it, so nothing is known.';
-  const out = outMs === 0 ? '' : `; out of step ${describeDuration(outMs)}`;
-  return `In step ${percent(share)} of the ${describeDuration(inStepMs + outMs)} that were seen${out}.${unknown}`;
+  const out = outMs === 0 ? '' : `; out of step ${formatDuration(outMs)}`;
+  return `In step ${formatPercent(share)} of the ${formatDuration(inStepMs + outMs)} that were seen${out}.${unknown}`;
 }
 
 /** Rounded down: 100 % means that nothing was missing. */
-function percent(share: number): string {
+function formatPercent(share: number): string {
   return `${(Math.floor(share * 10_000) / 100).toString()} %`;
 }
 
-export function earlierWords(entries: number, cluster: string): string {
+export function formatEarlierEntries(entries: number, cluster: string): string {
   return `${plural(entries, 'earlier entry', 'earlier entries')} left out: /lxd timeline ${cluster}`;
 }
 
@@ -52,22 +52,22 @@ export interface ProbeAttempt {
 }
 
 /** `answered`: null while that member is waited for. */
-export function askingWords(
+export function formatProbeProgress(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
   retry: ProbeAttempt | null = null,
 ): string {
-  const those = (answered: boolean | null, words: (names: string) => string): readonly string[] => {
+  const describeGroup = (answered: boolean | null, format: (names: string) => string): readonly string[] => {
     const names = members.filter((each) => each.answered === answered).map(({ name }) => name);
-    return names.length === 0 ? [] : [words(listAll(names))];
+    return names.length === 0 ? [] : [format(listAll(names))];
   };
-  const said = [
-    ...those(true, (names) => `${names} answered`),
-    ...those(false, (names) => `${names} did not`),
-    ...those(null, (names) => `waiting for ${names}`),
+  const parts = [
+    ...describeGroup(true, (names) => `${names} answered`),
+    ...describeGroup(false, (names) => `${names} did not`),
+    ...describeGroup(null, (names) => `waiting for ${names}`),
   ];
   if (retry !== null) {
-    return `${cluster}: the probe was inconclusive, probing again (attempt ${retry.number} of ${retry.max})… ${said.join(', ')}`;
+    return `${cluster}: the probe was inconclusive, probing again (attempt ${retry.number} of ${retry.max})… ${parts.join(', ')}`;
   }
-  return `${cluster}: asking ${plural(members.length, 'member')}… ${said.join(', ')}`;
+  return `${cluster}: asking ${plural(members.length, 'member')}… ${parts.join(', ')}`;
 }

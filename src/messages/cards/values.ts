@@ -2,16 +2,16 @@
  * How values read: times, durations, lists, daemon phases, run and step states, strategies. One place, so that every card says
  * the same thing in the same words. Pure.
  */
-import type { DaemonWord } from '../../domain/json-output.ts';
-import { describeDuration, momentWords } from '../spans.ts';
+import type { DaemonStateData } from '../../domain/json-output.ts';
+import { formatDuration, formatScheduledTime } from '../spans.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
-import { releaseOf } from '../../domain/observation/release.ts';
+import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
-import { isAppointed, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
+import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 
 /** A span that goes on: nobody needs its milliseconds. */
-export function describeSoFar(ms: number): string {
-  return describeDuration(Math.max(1000, ms));
+export function formatElapsed(ms: number): string {
+  return formatDuration(Math.max(1000, ms));
 }
 
 /** ISO-8601 UTC with ms. */
@@ -35,9 +35,9 @@ export function orUnknown(value: string | number | null): string {
   return value === null ? '?' : String(value);
 }
 
-export const SEVERITY_SIGN: Readonly<Record<Severity, string>> = { critical: '✗', warning: '!', info: '·' };
+export const SEVERITY_SYMBOLS: Readonly<Record<Severity, string>> = { critical: '✗', warning: '!', info: '·' };
 
-export const DAEMON_SIGN: Readonly<Record<DaemonWord, string>> = {
+export const DAEMON_LABELS: Readonly<Record<DaemonStateData, string>> = {
   serving: '✓ serving',
   waiting: '… waiting',
   'crash-looping': '✗ crash-looping',
@@ -45,7 +45,7 @@ export const DAEMON_SIGN: Readonly<Record<DaemonWord, string>> = {
   unknown: '? unknown',
 };
 
-export const STEP_SIGN: Readonly<Record<StepState, string>> = {
+export const STEP_LABELS: Readonly<Record<StepState, string>> = {
   pending: '·',
   started: '▸ running',
   done: '✓ done',
@@ -53,7 +53,7 @@ export const STEP_SIGN: Readonly<Record<StepState, string>> = {
   unknown: '? unknown',
 };
 
-export const RUN_WORDS: Readonly<Record<RunState, string>> = {
+export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
   drafted: 'drafted',
   'awaiting-approval': 'waits for approval',
   approved: 'approved, about to start',
@@ -72,7 +72,7 @@ export const RUN_WORDS: Readonly<Record<RunState, string>> = {
 
 /** `5.21.3` of `5.21.3-75def3c`; as it is where it names no release. */
 export function shortVersion(version: string): string {
-  return releaseOf(version) ?? version;
+  return parseReleaseVersion(version) ?? version;
 }
 
 /** What a run is to people: most mend a cluster, and one brings a newer LXD. */
@@ -81,16 +81,24 @@ export function runNoun({ strategy }: { readonly strategy: Strategy }): 'recover
 }
 
 /** What asks for another plan of that kind. */
-export function againCommand({ strategy, cluster }: { readonly strategy: Strategy; readonly cluster: string }): string {
+export function buildReplanCommand({
+  strategy,
+  cluster,
+}: {
+  readonly strategy: Strategy;
+  readonly cluster: string;
+}): string {
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
 }
 
 /** How it stands; one that was approved for later, until when it waits. */
-export function standsWords(run: Pick<Run, 'state' | 'plan'>): string {
-  return isAppointed(run) ? `approved, starts ${momentWords(run.plan.startsAt ?? 0)}` : RUN_WORDS[run.state];
+export function formatRunState(run: Pick<Run, 'state' | 'plan'>): string {
+  return isScheduled(run)
+    ? `approved, starts ${formatScheduledTime(run.plan.startsAt ?? 0)}`
+    : RUN_STATE_LABELS[run.state];
 }
 
 /** To the nearest second. */
-export function describeDowntime(ms: number): string {
-  return describeSoFar(Math.max(1, Math.round(ms / 1000)) * 1000);
+export function formatDowntime(ms: number): string {
+  return formatElapsed(Math.max(1, Math.round(ms / 1000)) * 1000);
 }

@@ -1,7 +1,7 @@
 /** The last sentence, about what nobody caught. Loads nothing. */
-export function crashLines(what: string): readonly string[] {
+export function formatCrashLines(error: string): readonly string[] {
   return [
-    `lockstep: something in Lockstep itself went wrong: ${what}`,
+    `lockstep: something in Lockstep itself went wrong: ${error}`,
     'Next: run "lockstep doctor"; if it stays, report this text.',
   ];
 }

@@ -77,18 +77,18 @@ export const OPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** `lockstep audit verify [--data DIR] [--expect HASH]` */
-export function shellUsageOf(command: string): string {
+export function formatShellUsage(command: string): string {
   return `lockstep ${MANUAL.find(({ usage }) => usage.split(' ')[0] === command)?.usage ?? command}`;
 }
 
-export function moreHelpWords(): string {
+export function formatMoreHelpHint(): string {
   return 'Options: "lockstep help <command>". Commands of the chat: "help" in the console.';
 }
 
-export function otherCommandsWords(names: readonly string[]): string {
+export function formatOtherCommands(names: readonly string[]): string {
   return `Other commands: ${names.join(', ')}.`;
 }
 
-export function scenariosWords(names: readonly string[]): string {
+export function formatScenarioList(names: readonly string[]): string {
   return `Rehearsal scenarios ("help rehearsal" explains them): ${names.join(', ')}.`;
 }

@@ -1,83 +1,83 @@
 /** The words and the commands of the guided tour. Written for somebody who has never looked inside LXD, and is tired. Text alone. */
-import type { Advice } from '../advice.ts';
-import { describeDuration } from '../spans.ts';
+import type { Hint } from '../advice.ts';
+import { formatDuration } from '../spans.ts';
 
-export interface Chapter {
+export interface DemoChapter {
   readonly title: string;
-  readonly words: string;
+  readonly narration: string;
   readonly person: string;
   readonly line: string;
 }
 
 const CLUSTER = 'rehearsal';
 
-export const INTRODUCTION =
+export const DEMO_INTRODUCTION =
   'This is a rehearsal: three simulated LXD members on this machine. Nothing real is touched. The rest is the real program.';
 
-export const CHAPTERS: readonly Chapter[] = [
+export const DEMO_CHAPTERS: readonly DemoChapter[] = [
   {
     title: 'What is wrong?',
-    words:
+    narration:
       'LXD was upgraded on all three members, then put back to the old version. Alice is on call: the containers run, but nobody can manage them.',
     person: 'alice',
     line: `status ${CLUSTER}`,
   },
   {
     title: 'Why?',
-    words:
+    narration:
       'The new LXD left a number in the database: 402. The old one counts 387, thinks that it is outdated, and gives up, on every member, again and again. No data is lost.',
     person: 'alice',
     line: `explain ${CLUSTER}`,
   },
   {
     title: 'What helps?',
-    words: 'Lockstep looks again and proposes the gentlest way. Nothing is changed yet.',
+    narration: 'Lockstep looks again and proposes the gentlest way. Nothing is changed yet.',
     person: 'alice',
     line: `recover ${CLUSTER} --reason "taken back after the upgrade"`,
   },
   {
     title: 'May Alice start it?',
-    words: 'She is in a hurry. But nobody approves their own plan.',
+    narration: 'She is in a hurry. But nobody approves their own plan.',
     person: 'alice',
     line: 'approve',
   },
   {
     title: 'Bob approves, and it runs',
-    words: 'He reads the plan first. Lockstep checks that nothing has changed since, and looks after each step.',
+    narration: 'He reads the plan first. Lockstep checks that nothing has changed since, and looks after each step.',
     person: 'bob',
     line: 'approve',
   },
   {
     title: 'Is it really well again?',
-    words: 'A fresh look at every member, not a memory.',
+    narration: 'A fresh look at every member, not a memory.',
     person: 'alice',
     line: `status ${CLUSTER}`,
   },
 ];
 
-export function tourFailed(reason: string): Advice {
+export function formatDemoFailed(reason: string): Hint {
   return {
     text: `The demo stopped: ${reason}.`,
     next: 'A rehearsal needs Linux. With your own cluster: lockstep console --config clusters.yaml',
   };
 }
 
-export function tourEndedWords(): string {
+export function formatDemoInterrupted(): string {
   return 'the tour was ended before its end, and its cluster with it.';
 }
 
 /** Null where the cluster is not in step again. */
-export function tourOverWords(tookMs: number | null): string {
+export function formatDemoResult(tookMs: number | null): string {
   return tookMs === null
     ? 'The cluster is NOT in step: this should not happen. The cards above say where it stopped.'
-    : `The cluster is in step again. The tour took ${describeDuration(tookMs)}.`;
+    : `The cluster is in step again. The tour took ${formatDuration(tookMs)}.`;
 }
 
 /** Above the path of the picture. */
-export function pictureWords(): string {
+export function formatDemoExportsIntro(): string {
   return 'Who did what, and when, as a picture; beside it as a report and for programs:';
 }
 
-export function tryYourselfWords(command: string): string {
+export function formatTryItHint(command: string): string {
   return `Next: "${command}" gives you such a cluster to try yourself.`;
 }

@@ -5,7 +5,7 @@ export const DISCORD_APP = {
   description: () => 'LXD clusters: status, recovery, approvals, timeline',
   otherServer: () =>
     'Lockstep works in the channels of its own server. Type the command there. Is this the one? Set DISCORD_GUILD_ID to it.',
-  notYourQuestion: () => 'That question was put to somebody else.',
+  confirmationForOtherUser: () => 'That question was put to somebody else.',
   areYouSure: (label: string) => `${label}: are you sure?`,
-  kept: () => 'Kept in the timeline.',
+  noteAdded: () => 'Kept in the timeline.',
 } as const;

@@ -7,7 +7,7 @@ export const DISCORD_CONNECTION = {
   badIntents: () => 'Discord refused the intents: this is an error of Lockstep.',
   intentsForbidden: () =>
     'Discord refused the intents: Lockstep asks for Guilds alone, so this is an error of Lockstep.',
-  notYet: () => 'Discord has not answered yet.',
+  noResponseYet: () => 'Discord has not answered yet.',
   libraryError: () => 'Its library met an error of its own.',
   closed: (code: number) => `Discord closed the connection for good (${code}).`,
   loginStatus: (status: number, code: number | null) => `Discord answered ${status} (code ${code ?? 'none'}).`,
@@ -17,6 +17,6 @@ export const DISCORD_CONNECTION = {
   proxyStatus: (status: number) =>
     `Something between Lockstep and Discord answered ${status}, a proxy perhaps: let this host reach discord.com. It is tried again.`,
   unreachable: (cause: string) => `Discord can't be reached: ${cause}.`,
-  unknownRefusal: (status: number, code: number | null, said: string) =>
-    `Discord refused it (${status}, code ${code}): ${said}. It is tried again.`,
+  unknownError: (status: number, code: number | null, response: string) =>
+    `Discord refused it (${status}, code ${code}): ${response}. It is tried again.`,
 } as const;

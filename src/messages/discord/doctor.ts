@@ -1,10 +1,14 @@
 /** What the doctor finds wrong with the Discord application, each with what to click. */
 
 /** What to do about commands that are registered for one server and for every server. */
-export function twinsNext(names: readonly string[], server: string, configured: string | null): string {
-  const seen = `${names.join(', ')}: registered for every server and for server ${server}, so people there see them twice.`;
+export function formatDuplicateCommandsHint(
+  names: readonly string[],
+  server: string,
+  configured: string | null,
+): string {
+  const problem = `${names.join(', ')}: registered for every server and for server ${server}, so people there see them twice.`;
   const clear = configured === null ? server : 'global';
-  return `${seen} Run "lockstep register --clear ${clear}".`;
+  return `${problem} Run "lockstep register --clear ${clear}".`;
 }
 
 export const DISCORD_DOCTOR = {
@@ -23,7 +27,7 @@ export const DISCORD_DOCTOR = {
     `There is no channel ${channel}: right-click the channel, "Copy Channel ID", and correct channels.discord.`,
   hiddenChannel: (channel: string, invite: string) =>
     `The bot may not see channel ${channel}: "Edit Channel", "Permissions", add the bot's role and allow View Channel; or invite it: ${invite}`,
-  notCurrent: (commands: string) => `Not current: ${commands}. Run "lockstep register".`,
+  outdatedCommands: (commands: string) => `Not current: ${commands}. Run "lockstep register".`,
   noCommandScope: (invite: string) =>
     `Without the scope applications.commands nothing can be registered: open ${invite}`,
 } as const;

@@ -1,18 +1,18 @@
 /** What could not be read or told. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { Part } from '../../domain/message-params/incomplete.ts';
-import { listOf, verb } from '../grammar.ts';
-import type { WordsOf } from './types.ts';
+import type { EssentialPart } from '../../domain/message-params/incomplete.ts';
+import { listTruncated, inflect } from '../grammar.ts';
+import type { FindingMessages } from './types.ts';
 
-const PARTS: Readonly<Record<Part, string>> = {
+const PART_LABELS: Readonly<Record<EssentialPart, string>> = {
   snap: 'the snap',
   service: 'the service',
   database: 'files in the database directory',
 };
 
-export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> = {
+export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version'> = {
   'probe-incomplete': ({ members, says }) => {
-    const who = listOf(members);
+    const names = listTruncated(members);
     const count = members.length;
     switch (says.of) {
       case 'nobody':
@@ -23,31 +23,31 @@ export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> =
         };
       case 'garbled':
         return {
-          title: `${who} answered with something that is not a probe's answer`,
+          title: `${names} answered with something that is not a probe's answer`,
           cause:
-            `The login on ${who} worked, but what came back could not be read: a login banner, a forced command, or a connection that was cut. ` +
+            `The login on ${names} worked, but what came back could not be read: a login banner, a forced command, or a connection that was cut. ` +
             `Nothing is known about LXD there.`,
           act: 'Look again',
         };
       case 'busy':
         return {
-          title: `${who} ${verb(count, 'was', 'were')} not probed: Lockstep is running a step there`,
-          cause: `Lockstep runs one command at a time on a member, and the current one on ${who} took longer than a probe waits. This says nothing about LXD there.`,
+          title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+          cause: `Lockstep runs one command at a time on a member, and the current one on ${names} took longer than a probe waits. This says nothing about LXD there.`,
           act: 'Wait for the step to finish, then',
         };
       case 'parts':
         return {
-          title: `${who} did not tell everything: no facts about ${says.parts.map((part) => PARTS[part]).join(', ')}`,
+          title: `${names} did not tell everything: no facts about ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
           cause:
-            `${who} answered, but parts of the answer are missing, so the other findings may miss something there. ` +
+            `${names} answered, but parts of the answer are missing, so the other findings may miss something there. ` +
             `A slow or overloaded host does that; so does a missing command.`,
           act: 'Look again',
         };
       case 'table':
         return {
           title: says.hasCopy
-            ? `${who} ${verb(count, 'serves', 'serve')}, but the live table of members could not be read`
-            : `The table of members could not be read from ${who}`,
+            ? `${names} ${inflect(count, 'serves', 'serve')}, but the live table of members could not be read`
+            : `The table of members could not be read from ${names}`,
           cause:
             `Which versions the cluster has recorded is not known${says.hasCopy ? ' for certain: there is only an older copy on disk' : ''}. ` +
             `Without that, nobody can say what a restart of a member would do, so nothing is guessed and nothing is changed.`,
@@ -55,7 +55,7 @@ export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> =
         };
       case 'tables-differ':
         return {
-          title: `${who} gave different tables of members`,
+          title: `${names} gave different tables of members`,
           cause:
             `The same table was read through several members within seconds, and the answers differ. ` +
             `Either it changed in between, as it does while members start, or the members do not share one database. ` +
@@ -64,18 +64,18 @@ export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> =
         };
       case 'behind':
         return {
-          title: `${who} ${verb(count, 'fails', 'fail')} with "version is behind", but what the other members have is not known`,
+          title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but what the other members have is not known`,
           cause:
-            `LXD on ${who} sees a higher version recorded in the database and exits at every start. ` +
+            `LXD on ${names} sees a higher version recorded in the database and exits at every start. ` +
             `Whether the record is outdated or another member really has that version can't be told: a member or the table could not be read. ` +
             `A change on a guess could make things worse.`,
           act: 'Look again in a minute',
         };
       case 'daemon':
         return {
-          title: `What LXD does on ${who} could not be told`,
+          title: `What LXD does on ${names} could not be told`,
           cause:
-            `${who} answered, but the answers do not say whether LXD serves, waits or fails there. ` +
+            `${names} answered, but the answers do not say whether LXD serves, waits or fails there. ` +
             `It may be between two states; a second look in a minute often settles it.`,
           act: 'Look again in a minute',
         };
@@ -85,7 +85,7 @@ export const INCOMPLETE_WORDS: WordsOf<'probe-incomplete' | 'unknown-version'> =
   },
 
   'unknown-version': ({ members }) => ({
-    title: `How many API extensions the LXD on ${listOf(members)} has could not be found out`,
+    title: `How many API extensions the LXD on ${listTruncated(members)} has could not be found out`,
     cause:
       `The number was looked for in the installed binary, at its daemon, on members with the same revision, and in the table of releases, without success. ` +
       `It decides whether a member can start, and the label of a snap does not determine it, so it is not guessed. ` +

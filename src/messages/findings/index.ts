@@ -1,69 +1,72 @@
 /** What is said of a finding. Whoever shows one asks here, so that a sentence is made where somebody reads it. */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { Told } from '../../domain/message-params/index.ts';
-import { actWords } from '../acts.ts';
-import { DAEMON_WORDS } from './daemon.ts';
-import { HOST_WORDS } from './host.ts';
-import { INCOMPLETE_WORDS } from './incomplete.ts';
-import { LEFTOVER_WORDS } from './leftovers.ts';
-import { MEMBERSHIP_WORDS } from './membership.ts';
-import { OFFER_WORDS } from './offer.ts';
-import { QUORUM_WORDS } from './quorum.ts';
-import { REACH_WORDS } from './reach.ts';
-import { SCHEMA_WORDS } from './schema.ts';
-import { SNAP_WORDS } from './snap.ts';
-import { STALE_WORDS } from './stale.ts';
-import { VERSION_WORDS } from './versions.ts';
-import type { FindingWords, WordsOf } from './types.ts';
-import { bare, type Phrase, phraseText, phrase } from '../../domain/common/rich-text.ts';
-import { commandWords } from '../../domain/finding/remediation.ts';
+import type { FindingData } from '../../domain/message-params/index.ts';
+import { formatAction } from '../acts.ts';
+import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
+import { HOST_FINDING_MESSAGES } from './host.ts';
+import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
+import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
+import { MEMBERSHIP_FINDING_MESSAGES } from './membership.ts';
+import { UPDATE_FINDING_MESSAGES } from './offer.ts';
+import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
+import { CONNECTIVITY_FINDING_MESSAGES } from './reach.ts';
+import { SCHEMA_FINDING_MESSAGES } from './schema.ts';
+import { SNAP_FINDING_MESSAGES } from './snap.ts';
+import { STALE_COUNT_FINDING_MESSAGES } from './stale.ts';
+import { VERSION_FINDING_MESSAGES } from './versions.ts';
+import type { FindingText, FindingMessages } from './types.ts';
+import { unprefixedCommand, type RichText, richTextToString, richText } from '../../domain/common/rich-text.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
 
-const WORDS: WordsOf<Told['kind']> = {
-  ...VERSION_WORDS,
-  ...STALE_WORDS,
-  ...SCHEMA_WORDS,
-  ...QUORUM_WORDS,
-  ...DAEMON_WORDS,
-  ...REACH_WORDS,
-  ...MEMBERSHIP_WORDS,
-  ...LEFTOVER_WORDS,
-  ...SNAP_WORDS,
-  ...HOST_WORDS,
-  ...INCOMPLETE_WORDS,
-  ...OFFER_WORDS,
+const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
+  ...VERSION_FINDING_MESSAGES,
+  ...STALE_COUNT_FINDING_MESSAGES,
+  ...SCHEMA_FINDING_MESSAGES,
+  ...QUORUM_FINDING_MESSAGES,
+  ...DAEMON_FINDING_MESSAGES,
+  ...CONNECTIVITY_FINDING_MESSAGES,
+  ...MEMBERSHIP_FINDING_MESSAGES,
+  ...LEFTOVER_FINDING_MESSAGES,
+  ...SNAP_FINDING_MESSAGES,
+  ...HOST_FINDING_MESSAGES,
+  ...INCOMPLETE_FINDING_MESSAGES,
+  ...UPDATE_FINDING_MESSAGES,
 };
 
-function wordsOf<K extends Told['kind']>(told: Told<K>): FindingWords {
-  return WORDS[told.kind](told);
+function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>): FindingText {
+  return FINDING_MESSAGES[data.kind](data);
 }
 
 /** One line, no remote text except names that were checked. */
-export function plainTitleOf(finding: Finding): string {
-  return wordsOf(finding).title;
+export function formatPlainFindingTitle(finding: Finding): string {
+  return formatFindingText(finding).title;
 }
 
 /** The same where nothing else says that the cluster is in step. */
-export function titleOf(finding: Finding): string {
-  const title = plainTitleOf(finding);
+export function formatFindingTitle(finding: Finding): string {
+  const title = formatPlainFindingTitle(finding);
   return finding.besides === 'in-step' ? `In step. ${title}` : title;
 }
 
 /** What happened and what each member does on its next restart. Two to six sentences, for a tired reader. */
-export function causeOf(finding: Finding): string {
-  return wordsOf(finding).cause;
+export function formatFindingCause(finding: Finding): string {
+  return formatFindingText(finding).cause;
 }
 
 /** What a person does next, without the command that follows and without a full stop. */
-export function actOf({ way }: Pick<Finding, 'way'>): Phrase {
-  return 'kind' in way.act ? wordsOf(way.act).act : actWords(way.act);
+export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
+  return 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
 }
 
 /** `Wait for its end, then: status prod`; `typed` says how the command stands in plain text. */
-export function wayOf({ way }: Pick<Finding, 'way'>, typed: (line: string) => Phrase = bare): Phrase {
-  const act = actOf({ way });
-  return way.command === null ? act : phrase`${act}: ${typed(commandWords(way.command))}`;
+export function formatRemediation(
+  { way }: Pick<Finding, 'way'>,
+  renderCommand: (line: string) => RichText = unprefixedCommand,
+): RichText {
+  const action = formatFindingAction({ way });
+  return way.command === null ? action : richText`${action}: ${renderCommand(formatNextCommand(way.command))}`;
 }
 
-export function nextOf(finding: Pick<Finding, 'way'>): string {
-  return phraseText(wayOf(finding));
+export function formatRemediationText(finding: Pick<Finding, 'way'>): string {
+  return richTextToString(formatRemediation(finding));
 }

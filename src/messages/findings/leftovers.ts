@@ -1,10 +1,10 @@
 /** What somebody left on a member, or does there now: files that its next start takes, other binaries, another Lockstep. */
-import { MARKER_PATH } from '../../domain/diagnosis/held.ts';
-import { holderWords } from '../markers.ts';
-import { listOf, sentences, verb } from '../grammar.ts';
-import type { WordsOf } from './types.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
+import { formatLockHolders } from '../markers.ts';
+import { listTruncated, joinSentences, inflect } from '../grammar.ts';
+import type { FindingMessages } from './types.ts';
 
-type Kind =
+type LeftoverFindingKind =
   | 'patch-left-over'
   | 'recovery-tarball'
   | 'lxd-debug'
@@ -12,9 +12,9 @@ type Kind =
   | 'held-elsewhere'
   | 'marker-unreadable';
 
-export const LEFTOVER_WORDS: WordsOf<Kind> = {
+export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
   'patch-left-over': ({ members }) => ({
-    title: `A database patch file lies on ${listOf(members)} and runs at the next start of LXD`,
+    title: `A database patch file lies on ${listTruncated(members)} and runs at the next start of LXD`,
     cause:
       `LXD runs the SQL in such a file once, at its next start, whenever that is, and then deletes it. ` +
       `A file that was right for one moment can break the cluster at a later one; one whose SQL fails keeps LXD from starting at all. ` +
@@ -23,9 +23,9 @@ export const LEFTOVER_WORDS: WordsOf<Kind> = {
   }),
 
   'recovery-tarball': ({ members, says: { edited, isIdle } }) => ({
-    title: `A recovery that LXD itself prepared is under way on ${listOf(members)}: each takes its part at its next start`,
-    cause: sentences(
-      `Somebody has run "lxd cluster edit"${edited.length > 0 ? ` on ${listOf(edited)}` : ''}.`,
+    title: `A recovery that LXD itself prepared is under way on ${listTruncated(members)}: each takes its part at its next start`,
+    cause: joinSentences(
+      `Somebody has run "lxd cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
       `It leaves a tarball that replaces the database of the other members, and a patch.global.sql on the first one that gives the rows their new addresses.`,
       `These files belong together: with one of them taken away the members come up with two histories of one database.`,
       `Lockstep makes no change while they are there.`,
@@ -36,25 +36,25 @@ export const LEFTOVER_WORDS: WordsOf<Kind> = {
   }),
 
   'lxd-debug': ({ members }) => ({
-    title: `${listOf(members)} ${verb(members.length, 'starts', 'start')} a private LXD binary instead of the snap's`,
+    title: `${listTruncated(members)} ${inflect(members.length, 'starts', 'start')} a private LXD binary instead of the snap's`,
     cause:
       `An executable "lxd.debug" beside LXD's directory takes the place of the snap's own binary at every start. ` +
-      `What the snap's version says about ${listOf(members)} is then not what runs, and a refresh changes nothing. ` +
+      `What the snap's version says about ${listTruncated(members)} is then not what runs, and a refresh changes nothing. ` +
       `No repair is planned while it is there.`,
     act: 'Remove lxd.debug when nobody needs it, then',
   }),
 
   'extension-bump-env': ({ members }) => ({
-    title: `A test setting falsifies the number of API extensions on ${listOf(members)}`,
+    title: `A test setting falsifies the number of API extensions on ${listTruncated(members)}`,
     cause:
-      `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listOf(members)}. ` +
+      `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
       `It is made for LXD's own tests and changes the number that is recorded and compared, but not what the binary can do. ` +
       `Numbers read here do not mean what they say, so no repair is planned with it.`,
     act: `Remove the setting from the service's environment, then`,
   }),
 
   'held-elsewhere': ({ members, says: { cluster, markers } }) => ({
-    title: `Another Lockstep works on ${listOf(members)}: ${holderWords(markers)}`,
+    title: `Another Lockstep works on ${listTruncated(members)}: ${formatLockHolders(markers)}`,
     cause:
       `Two repairs at the same time would undo each other. While its marker lies on a member and its deadline has not passed, ` +
       `nothing is planned or started here. What is read may change under its hands. ` +
@@ -63,10 +63,10 @@ export const LEFTOVER_WORDS: WordsOf<Kind> = {
   }),
 
   'marker-unreadable': ({ members }) => ({
-    title: `Something lies on ${listOf(members)} where the marker of a run would, and is none`,
+    title: `Something lies on ${listTruncated(members)} where the marker of a run would, and is none`,
     cause:
       `Lockstep never overwrites it: it may be the marker of a newer version, or somebody's own. ` +
       `Nothing is planned or started while it is there.`,
-    act: `Find out who put it there, remove it on the host (sudo rm ${MARKER_PATH}), then`,
+    act: `Find out who put it there, remove it on the host (sudo rm ${LOCK_FILE_PATH}), then`,
   }),
 };

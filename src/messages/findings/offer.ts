@@ -1,79 +1,82 @@
 /** The channel holds another LXD: what becomes of a member that gets it, whether it comes by itself, and what to do first. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { namesOf } from '../../domain/diagnosis/text.ts';
-import type { Told } from '../../domain/message-params/index.ts';
-import { buildWords, listOf, sentences, verb } from '../grammar.ts';
-import type { FindingWords, WordsOf } from './types.ts';
+import { memberNames } from '../../domain/diagnosis/text.ts';
+import type { FindingData } from '../../domain/message-params/index.ts';
+import { formatBuild, listTruncated, joinSentences, inflect } from '../grammar.ts';
+import type { FindingText, FindingMessages } from './types.ts';
 
-type Offer = Told<'newer-in-channel'>['says'];
+type UpdateParams = FindingData<'newer-in-channel'>['says'];
 
-export const OFFER_WORDS: WordsOf<'newer-in-channel'> = {
-  'newer-in-channel': ({ says }) => (isOffer(says) ? offerWords(says) : warningWords(says)),
+export const UPDATE_FINDING_MESSAGES: FindingMessages<'newer-in-channel'> = {
+  'newer-in-channel': ({ says }) => (isHeldUpgrade(says) ? formatUpdateNotice(says) : formatUpdateWarning(says)),
 };
 
 /** It can be taken, and comes to no member by itself. */
-function isOffer({ direction, behind }: Offer): boolean {
+function isHeldUpgrade({ direction, behind }: UpdateParams): boolean {
   const isForward = direction === 'same' || direction === 'more' || direction === 'newer-schema';
   return isForward && behind.every(({ isHeld }) => isHeld);
 }
 
-function channelWords({ channel }: Offer): string {
+function formatUpdateChannel({ channel }: UpdateParams): string {
   return channel === null ? 'the channel of the snap' : `the channel ${channel}`;
 }
 
-function offerWords(says: Offer): FindingWords {
-  const { release, revision, counted, raisesSchema } = says;
-  const what = release === null ? `Revision ${revision}` : `LXD ${release}`;
-  const fate =
+function formatUpdateNotice(params: UpdateParams): FindingText {
+  const { release, revision, counted, raisesSchema } = params;
+  const updateName = release === null ? `Revision ${revision}` : `LXD ${release}`;
+  const schemaNote =
     raisesSchema === null
       ? 'whether it changes the database schema is not known'
       : raisesSchema
         ? 'it raises the database schema, for good'
         : 'safe, schema unchanged';
-  const number = counted === null ? '' : `, ${counted.extensions} API extensions`;
+  const countNote = counted === null ? '' : `, ${counted.extensions} API extensions`;
   return {
-    title: `${what} is in ${channelWords(says)}: ${fate}`,
-    cause: sentences(`It is revision ${revision}${number}; ${haveWords(says)}.`, ...holdWords(says)),
+    title: `${updateName} is in ${formatUpdateChannel(params)}: ${schemaNote}`,
+    cause: joinSentences(
+      `It is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
+      ...formatHolds(params),
+    ),
     act: 'All members get it in one approved step',
   };
 }
 
-function warningWords(says: Offer): FindingWords {
-  const { release, revision, counted } = says;
+function formatUpdateWarning(params: UpdateParams): FindingText {
+  const { release, revision, counted } = params;
   const count = counted === null ? 'number of API extensions not known' : `${counted.extensions} API extensions`;
   const build = `${release === null ? 'a build of no known release' : `LXD ${release}`} (revision ${revision}, ${count})`;
-  const [first = '', ...rest] = channelWords(says);
+  const [first = '', ...rest] = formatUpdateChannel(params);
   return {
-    title: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${haveWords(says)}`,
-    cause: sentences(
-      fateWords(says),
-      ...holdWords(says),
+    title: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${formatInstalledBuilds(params)}`,
+    cause: joinSentences(
+      formatUpdateEffect(params),
+      ...formatHolds(params),
       counted === null || counted.assumedOf === null
         ? null
         : `(${counted.extensions} is the number of release ${counted.assumedOf}: no member has this build to read it from.)`,
     ),
-    act: actWords(says),
+    act: formatUpdateAction(params),
   };
 }
 
 /** `m1 has 5.0.1 (313 API extensions), m2 and m3 have 5.0.2 (318 API extensions)` */
-function haveWords({ behind }: Offer): string {
-  return [...new Set(behind.map(({ has }) => buildWords(has)))]
-    .map((words) => {
-      const group = behind.filter(({ has }) => buildWords(has) === words);
-      return `${listOf(namesOf(group))} ${verb(group.length, 'has', 'have')} ${words}`;
+function formatInstalledBuilds({ behind }: UpdateParams): string {
+  return [...new Set(behind.map(({ has }) => formatBuild(has)))]
+    .map((build) => {
+      const group = behind.filter(({ has }) => formatBuild(has) === build);
+      return `${listTruncated(memberNames(group))} ${inflect(group.length, 'has', 'have')} ${build}`;
     })
     .join(', ');
 }
 
-function fateWords({ direction, behind, counted }: Offer): string {
+function formatUpdateEffect({ direction, behind, counted }: UpdateParams): string {
   const waits = 'waits, and its API hangs, until every other member has it too; running instances go on';
   switch (direction) {
     case 'unknown':
       return `How many API extensions it has is not known here, so take it that the number differs: then a member that gets it ${waits}.`;
     case 'unread': {
       const unread = behind.filter(({ has }) => has.extensions === null);
-      return `The number of API extensions on ${listOf(namesOf(unread))} could not be read, so take it that it differs: then a member that gets this LXD ${waits}.`;
+      return `The number of API extensions on ${listTruncated(memberNames(unread))} could not be read, so take it that it differs: then a member that gets this LXD ${waits}.`;
     }
     case 'older-schema':
       return 'It knows only an older database schema than the members have: LXD does not start with it at all.';
@@ -93,27 +96,31 @@ function fateWords({ direction, behind, counted }: Offer): string {
 }
 
 /** LXD refreshes itself on a serving member that finds another row above its own, and a hold does not keep it from that. */
-function holdWords({ direction, behind }: Offer): readonly string[] {
+function formatHolds({ direction, behind }: UpdateParams): readonly string[] {
   const held = behind.filter(({ isHeld }) => isHeld);
-  const free = behind.filter(({ isHeld }) => !isHeld);
+  const unheld = behind.filter(({ isHeld }) => !isHeld);
   const follows = direction === 'more';
-  if (free.length === 0) {
+  if (unheld.length === 0) {
     const follow = follows ? '; but once one member is moved, LXD has the others follow, hold or not' : '';
-    return [`Refreshes of LXD are held on ${listOf(namesOf(held))}, so it does not come by itself${follow}.`];
+    return [
+      `Refreshes of LXD are held on ${listTruncated(memberNames(held))}, so it does not come by itself${follow}.`,
+    ];
   }
-  const comes = free.length === 1 ? 'at a moment of its own choice' : 'on each at another moment';
-  const first = `Refreshes of LXD are not held on ${listOf(namesOf(free))}: snapd brings it there by itself, ${comes}, and from the first one on the cluster is out of step.`;
+  const timing = unheld.length === 1 ? 'at a moment of its own choice' : 'on each at another moment';
+  const first = `Refreshes of LXD are not held on ${listTruncated(memberNames(unheld))}: snapd brings it there by itself, ${timing}, and from the first one on the cluster is out of step.`;
   if (held.length === 0) return [first];
   const then = follows
     ? 'there LXD itself fetches it once another member is ahead'
     : 'there it does not come by itself';
-  return [first, `They are held on ${listOf(namesOf(held))}: ${then}.`];
+  return [first, `They are held on ${listTruncated(memberNames(held))}: ${then}.`];
 }
 
-function actWords({ direction, behind }: Offer): string {
-  const free = behind.filter(({ isHeld }) => !isHeld);
+function formatUpdateAction({ direction, behind }: UpdateParams): string {
+  const unheld = behind.filter(({ isHeld }) => !isHeld);
   const hold =
-    free.length === 0 ? '' : `Hold it before it comes, on ${listOf(namesOf(free))}: sudo snap refresh --hold lxd. `;
+    unheld.length === 0
+      ? ''
+      : `Hold it before it comes, on ${listTruncated(memberNames(unheld))}: sudo snap refresh --hold lxd. `;
   switch (direction) {
     case 'same':
     case 'more':

@@ -1,7 +1,7 @@
 /** What the words of a finding are made of, and what they are. */
-import type { Told } from '../../domain/message-params/index.ts';
+import type { FindingData } from '../../domain/message-params/index.ts';
 
-export interface FindingWords {
+export interface FindingText {
   /** One line, no remote text except names that were checked. */
   readonly title: string;
   /** What happened and what each member does on its next restart. Two to six sentences, for a tired reader. */
@@ -11,4 +11,6 @@ export interface FindingWords {
 }
 
 /** One function for each kind. */
-export type WordsOf<K extends Told['kind']> = { readonly [P in K]: (told: Told<P>) => FindingWords };
+export type FindingMessages<K extends FindingData['kind']> = {
+  readonly [P in K]: (finding: FindingData<P>) => FindingText;
+};

@@ -1,34 +1,34 @@
 /** What becomes of an incident. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { EntrySays } from '../../domain/message-params/entry.ts';
-import type { IncidentSays } from '../../domain/message-params/incident.ts';
+import type { EntryPayload } from '../../domain/message-params/entry.ts';
+import type { IncidentEvent } from '../../domain/message-params/incident.ts';
 
-export function isOfIncident(says: EntrySays): says is IncidentSays {
-  return says.code.startsWith('incident-');
+export function isIncidentEvent(event: EntryPayload): event is IncidentEvent {
+  return event.code.startsWith('incident-');
 }
 
-export function incidentWords(says: IncidentSays): string {
-  const { incident } = says;
-  switch (says.code) {
+export function formatIncidentEvent(event: IncidentEvent): string {
+  const { incident } = event;
+  switch (event.code) {
     case 'incident-opened':
-      return `Opened ${incident} (${says.severity}): ${says.title}`;
+      return `Opened ${incident} (${event.severity}): ${event.title}`;
     case 'incident-acknowledged':
-      return `Acknowledged ${incident}${because(says.why)}`;
+      return `Acknowledged ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-mitigated':
-      return `${incident} is mitigated${because(says.why)}`;
+      return `${incident} is mitigated${formatReasonSuffix(event.why)}`;
     case 'incident-resolved':
-      return `${incident} is resolved${because(says.why)}`;
+      return `${incident} is resolved${formatReasonSuffix(event.why)}`;
     case 'incident-reopened':
-      return `Opened ${incident} again${because(says.why)}`;
+      return `Opened ${incident} again${formatReasonSuffix(event.why)}`;
     case 'incident-lead':
-      return `${says.who} leads ${incident}.`;
+      return `${event.who} leads ${incident}.`;
     case 'incident-worsened':
-      return `${incident} is ${says.severity} now${because(says.why)}`;
+      return `${incident} is ${event.severity} now${formatReasonSuffix(event.why)}`;
     default:
-      return assertNever(says);
+      return assertNever(event);
   }
 }
 
-function because(why: string | null): string {
-  return why === null ? '.' : `: ${why}`;
+function formatReasonSuffix(reason: string | null): string {
+  return reason === null ? '.' : `: ${reason}`;
 }

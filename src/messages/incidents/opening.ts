@@ -1,8 +1,8 @@
 /** What an incident is called where nobody gave it a title. */
-export function askedForTitle(): string {
+export function formatRecoveryIncidentTitle(): string {
   return 'A recovery was asked for';
 }
 
-export function somethingWrongTitle(cluster: string): string {
+export function formatDefaultIncidentTitle(cluster: string): string {
   return `Something is wrong with ${cluster}`;
 }

@@ -1,6 +1,6 @@
 /** How an LXD is called that members are to have. */
-import type { Build } from '../../domain/message-params/plan.ts';
+import type { PlanBuild } from '../../domain/message-params/plan.ts';
 
-export function buildName({ version, extensions }: Build): string {
+export function formatTargetBuild({ version, extensions }: PlanBuild): string {
   return version ?? `the build with ${extensions} API extensions`;
 }

@@ -1,16 +1,16 @@
 /** What a person reads of a plan before approving it. */
-import type { GivenUp } from '../../domain/plan/effects.ts';
+import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { FollowUpSays, LastingSays, RollbackSays } from '../../domain/message-params/plan.ts';
-import { refreshCommand } from '../by-hand.ts';
+import type { FollowUpParams, IrreversibleParams, RollbackParams } from '../../domain/message-params/plan.ts';
+import { buildRefreshCommand } from '../by-hand.ts';
 import { listAll } from '../grammar.ts';
-import { laterWords } from '../later.ts';
-import { buildName } from './build.ts';
-import { instancesWords } from './instances.ts';
-import { outageWords } from './outage.ts';
-import { warningWords } from './warnings.ts';
+import { formatUnknownCode } from '../later.ts';
+import { formatTargetBuild } from './build.ts';
+import { formatPlanInstances } from './instances.ts';
+import { formatPlanDowntime } from './outage.ts';
+import { formatPlanWarning } from './warnings.ts';
 
-export interface PlanWords {
+export interface PlanText {
   readonly outage: string;
   readonly instances: string;
   readonly irreversible: readonly string[];
@@ -21,24 +21,24 @@ export interface PlanWords {
 }
 
 /** Of a plan from before, what was stored with it. */
-export function planWords(plan: Plan): PlanWords {
+export function formatPlan(plan: Plan): PlanText {
   const { outage, instances, irreversible, rollback, warnings } = plan;
   return {
-    outage: typeof outage === 'string' ? outage : outageWords(outage),
-    instances: typeof instances === 'string' ? instances : instancesWords(instances),
-    irreversible: irreversible.map((one) => (typeof one === 'string' ? one : lastingWords(plan, one))),
-    rollback: typeof rollback === 'string' ? rollback : rollbackWords(plan, rollback),
-    warnings: warnings.map((one) => (typeof one === 'string' ? one : warningWords(plan, one))),
-    around: aroundWords(plan),
+    outage: typeof outage === 'string' ? outage : formatPlanDowntime(outage),
+    instances: typeof instances === 'string' ? instances : formatPlanInstances(instances),
+    irreversible: irreversible.map((one) => (typeof one === 'string' ? one : formatIrreversible(plan, one))),
+    rollback: typeof rollback === 'string' ? rollback : formatRollback(plan, rollback),
+    warnings: warnings.map((one) => (typeof one === 'string' ? one : formatPlanWarning(plan, one))),
+    around: formatLockAndBackupNotes(plan),
   };
 }
 
 /** What has to become of a member that was given up. */
-export function followUpWords({ member, followUp }: GivenUp): string {
-  return typeof followUp === 'string' ? followUp : followUpOf(member, followUp);
+export function formatExcludedFollowUp({ member, followUp }: ExcludedMember): string {
+  return typeof followUp === 'string' ? followUp : formatFollowUp(member, followUp);
 }
 
-function followUpOf(member: string, followUp: FollowUpSays): string {
+function formatFollowUp(member: string, followUp: FollowUpParams): string {
   switch (followUp.code) {
     case 'not-looked-at':
       return `${member} did not answer and was not looked at.`;
@@ -51,59 +51,60 @@ function followUpOf(member: string, followUp: FollowUpSays): string {
       return `${member} is not verified and must not come back as it is. If it is gone for good, on a member that serves: lxc cluster remove --force ${member}. If it returns, bring its LXD to ${version} before it starts beside the others; ${otherwise}.`;
     }
     default:
-      return laterWords(followUp);
+      return formatUnknownCode(followUp);
   }
 }
 
-function lastingWords({ givenUp }: Plan, lasting: LastingSays): string {
-  switch (lasting.code) {
+function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): string {
+  switch (effect.code) {
     case 'rows':
-      return `The API extension count of ${listAll(lasting.rows)} goes from ${lasting.from.join(' and ')} to ${lasting.to}. Writing it back would block the cluster again.`;
+      return `The API extension count of ${listAll(effect.rows)} goes from ${effect.from.join(' and ')} to ${effect.to}. Writing it back would block the cluster again.`;
     case 'moved-rows':
-      return `The API extension count of ${listAll(lasting.rows)} goes to ${lasting.to}. Writing it back would block the cluster.`;
+      return `The API extension count of ${listAll(effect.rows)} goes to ${effect.to}. Writing it back would block the cluster.`;
     case 'live-rows': {
-      const rows = lasting.rows.map(({ member, from, to }) => `${member} from ${from} to ${to}`);
+      const rows = effect.rows.map(({ member, from, to }) => `${member} from ${from} to ${to}`);
       return `The recorded API extension counts: ${listAll(rows)}. Each is then what that LXD has; the old ones were wrong, and writing them back would block the cluster.`;
     }
     case 'dead-row':
-      return `${lasting.member} is given up: its recorded API extension count goes from ${lasting.from} to ${lasting.to}, although nobody knows what LXD there has. Writing it back would block the cluster again.`;
+      return `${effect.member} is given up: its recorded API extension count goes from ${effect.from} to ${effect.to}, although nobody knows what LXD there has. Writing it back would block the cluster again.`;
     case 'follow-up':
-      return givenUp === undefined ? '' : followUpWords(givenUp);
+      return givenUp === undefined ? '' : formatExcludedFollowUp(givenUp);
     case 'data':
-      return `Data changes that the higher LXD made at its upgrade stay: going down to ${buildName(lasting.to)} does not undo them.`;
+      return `Data changes that the higher LXD made at its upgrade stay: going down to ${formatTargetBuild(effect.to)} does not undo them.`;
     case 'schema':
-      return `The database goes to schema ${lasting.schema}, and no lower LXD can use it afterwards.`;
+      return `The database goes to schema ${effect.schema}, and no lower LXD can use it afterwards.`;
     case 'healing-removed':
       return 'The new LXD has no automatic healing: instances of an offline member no longer fail over. cluster.healing_threshold is turned off before the upgrade and is not restored.';
     case 'nvidia-removed':
-      return `The new LXD does not support nvidia.runtime, which ${lasting.uses === null ? 'may be set on instances or profiles' : `is set on ${lasting.uses} of the instances and profiles`}.`;
+      return `The new LXD does not support nvidia.runtime, which ${effect.uses === null ? 'may be set on instances or profiles' : `is set on ${effect.uses} of the instances and profiles`}.`;
     case 'extensions-removed':
-      return `The new LXD lacks these API extensions: ${listAll(lasting.names)}.`;
+      return `The new LXD lacks these API extensions: ${listAll(effect.names)}.`;
     case 'local-schema':
-      return `Each member's own database goes to schema ${lasting.schema} at its first start: from then on that member can't go back to the LXD of before.`;
+      return `Each member's own database goes to schema ${effect.schema} at its first start: from then on that member can't go back to the LXD of before.`;
     default:
-      return laterWords(lasting);
+      return formatUnknownCode(effect);
   }
 }
 
-const LEFT = 'A refresh that does not happen leaves that member as it was; the run pauses and says which.';
+const FAILED_REFRESH_NOTE =
+  'A refresh that does not happen leaves that member as it was; the run pauses and says which.';
 
-function rollbackWords({ cluster }: Plan, rollback: RollbackSays): string {
+function formatRollback({ cluster }: Plan, rollback: RollbackParams): string {
   switch (rollback.code) {
     case 'draft-again':
       return `The same patch can be drafted again: /lxd recover ${cluster}`;
     case 'forward':
-      return `Before LXD takes the patch: Lockstep deletes its own file. After: refresh every member forward at the same time (${refreshCommand(rollback.revision, rollback.isDevmode)}); no SQL is needed.`;
+      return `Before LXD takes the patch: Lockstep deletes its own file. After: refresh every member forward at the same time (${buildRefreshCommand(rollback.revision, rollback.isDevmode)}); no SQL is needed.`;
     case 'dead-row':
       return `Before LXD takes the patch: Lockstep deletes its own file. After: there is nothing to undo by SQL; bringing ${rollback.dead} back with the version of the others makes its row true again.`;
     case 'live':
       return 'It changes nothing but these rows, and only while each holds what was read. There is nothing to undo afterwards: the rows record what each LXD has.';
     case 'higher':
-      return `${LEFT} Going back to a lower version is a change of its own: --strategy planned-downgrade.`;
+      return `${FAILED_REFRESH_NOTE} Going back to a lower version is a change of its own: --strategy planned-downgrade.`;
     case 'back-up': {
       const before = rollback.before.map(({ member, revision }) => `${member} ${revision ?? '?'}`).join(', ');
       const file = rollback.isPatched ? ' Before LXD takes the patch Lockstep deletes its own file.' : '';
-      return `${LEFT}${file} Back up again: refresh every member to its revision of before (${before}), all at the same time; no SQL is needed.`;
+      return `${FAILED_REFRESH_NOTE}${file} Back up again: refresh every member to its revision of before (${before}), all at the same time; no SQL is needed.`;
     }
     case 'old-file': {
       const until = rollback.isSchemaRaised ? ' until the last one has the new LXD; after that only forward' : '';
@@ -111,13 +112,13 @@ function rollbackWords({ cluster }: Plan, rollback: RollbackSays): string {
       return `Every member keeps the snap of before and can go back to it${until}: /lxd upgrade ${cluster} --to ${before}`;
     }
     default:
-      return laterWords(rollback);
+      return formatUnknownCode(rollback);
   }
 }
 
 const DAY_MS = 86_400_000;
 
-function aroundWords({ around = [] }: Plan): readonly string[] {
+function formatLockAndBackupNotes({ around = [] }: Plan): readonly string[] {
   if (!('keep' in around)) return around;
   return [
     'While it runs every member carries a marker that keeps other Lockstep installations out; it is gone at the end, and on a pause it stays until its deadline.',

@@ -1,21 +1,21 @@
 /** What the stages of a plan are called on its way from the approval to the end. */
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { PlanStage, StepCall } from '../../domain/plan/step.ts';
-import { laterWords } from '../later.ts';
+import type { PlanStage, StepParams } from '../../domain/plan/step.ts';
+import { formatUnknownCode } from '../later.ts';
 import type { Strategy } from '../../domain/strategies/index.ts';
 
-export function stageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
+export function formatStageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
   const [first] = steps;
-  return title ?? (first === undefined ? 'Nothing' : callTitle(strategy, first.call));
+  return title ?? (first === undefined ? 'Nothing' : formatStepTypeTitle(strategy, first.call));
 }
 
 /** The title of its stage; its id where the plan has no such step. */
-export function stepTitle(plan: Pick<Plan, 'strategy' | 'stages'>, id: string): string {
+export function formatStepTitle(plan: Pick<Plan, 'strategy' | 'stages'>, id: string): string {
   const stage = plan.stages.find(({ steps }) => steps.some((step) => step.id === id));
-  return stage === undefined ? id : stageTitle(plan, stage);
+  return stage === undefined ? id : formatStageTitle(plan, stage);
 }
 
-export function callTitle(strategy: Strategy, call: StepCall): string {
+export function formatStepTypeTitle(strategy: Strategy, call: StepParams): string {
   switch (call.kind) {
     case 'hold-refreshes':
       return 'Hold refreshes';
@@ -66,6 +66,6 @@ export function callTitle(strategy: Strategy, call: StepCall): string {
     case 'healing-back':
       return 'After the verification: put automatic healing back';
     default:
-      return laterWords(call satisfies never);
+      return formatUnknownCode(call satisfies never);
   }
 }

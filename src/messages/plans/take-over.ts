@@ -1,8 +1,8 @@
 /** Whom a plan takes the cluster over from. */
-import type { TakenOver, TraceCode } from '../../domain/plan/take-over.ts';
+import type { PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import { shortTime } from '../cards/values.ts';
 
-const TRACES: Readonly<Record<TraceCode, string>> = {
+const LEFTOVER_LABELS: Readonly<Record<ArtifactCode, string>> = {
   backup: 'a backup',
   'patch-unread': 'an unread patch file',
   'patch-taken': 'a patch that LXD has taken',
@@ -10,17 +10,17 @@ const TRACES: Readonly<Record<TraceCode, string>> = {
 };
 
 /** Who, since and until when; what it had planned; what is found of it; what becomes of it. */
-export function takeOverWords(holder: TakenOver): string {
+export function formatTakeover(holder: PreemptedRun): string {
   const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
   const from = since === null ? '' : ` since ${shortTime(since)}`;
   // A plan from before has them in words.
-  const found = traces.map((one) =>
-    typeof one === 'string' ? one : `${TRACES[one.what]} on ${one.members.join(', ')}`,
+  const leftovers = traces.map((one) =>
+    typeof one === 'string' ? one : `${LEFTOVER_LABELS[one.what]} on ${one.members.join(', ')}`,
   );
   return [
     `${installation} holds ${members.join(', ')}${from} until ${shortTime(until)}, for its run ${run} (asked for by ${by}).`,
     planned === null ? 'What that run had planned is not known.' : `That run had planned ${planned}.`,
-    `Found of it: ${found.length === 0 ? 'nothing' : found.join('; ')}.`,
+    `Found of it: ${leftovers.length === 0 ? 'nothing' : leftovers.join('; ')}.`,
     ...(healingS === null
       ? []
       : [`It was to put cluster.healing_threshold back to ${healingS} s; check that once every member serves.`]),

@@ -1,15 +1,15 @@
 /** What else a person should know of a plan before approving it. */
-import type { MemberStarts } from '../../domain/plan/effects.ts';
+import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { WarningSays } from '../../domain/message-params/plan.ts';
-import { healingByHand } from '../by-hand.ts';
+import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
+import { buildHealingCommand } from '../by-hand.ts';
 import { listAll } from '../grammar.ts';
-import { laterWords } from '../later.ts';
+import { formatUnknownCode } from '../later.ts';
 
-export function warningWords({ cluster, starts }: Plan, warning: WarningSays): string {
+export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarningParams): string {
   switch (warning.code) {
     case 'starts':
-      return startsWords(starts);
+      return formatAutoStarts(starts);
     case 'unheld':
       return `Refreshes are not held on ${listAll(warning.members)}: snapd may refresh LXD to the head of its channel again.`;
     case 'lower-refreshes':
@@ -21,7 +21,7 @@ export function warningWords({ cluster, starts }: Plan, warning: WarningSays): s
     case 'healing':
       return (
         `cluster.healing_threshold is ${warning.thresholdS} s: it is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and put back after the verification. ` +
-        `If the run stops before that it stays 0: ${healingByHand(warning.thresholdS)}`
+        `If the run stops before that it stays 0: ${buildHealingCommand(warning.thresholdS)}`
       );
     case 'as-before':
       return 'Whatever that run was to mend is as it was before it.';
@@ -52,11 +52,11 @@ export function warningWords({ cluster, starts }: Plan, warning: WarningSays): s
     case 'microcloud':
       return `Installed beside LXD: ${listAll(warning.snaps)}. MicroCloud's recommended order is MicroCeph, MicroOVN, LXD, MicroCloud. None of them can be refreshed while the store is closed.`;
     default:
-      return laterWords(warning);
+      return formatUnknownCode(warning);
   }
 }
 
-function startsWords(starts: readonly MemberStarts[] | null): string {
+function formatAutoStarts(starts: readonly MemberAutostart[] | null): string {
   if (starts === null) {
     return 'Which instances LXD will start when it becomes ready could not be read: those with boot.autostart, and those that ran when it last wrote their state.';
   }

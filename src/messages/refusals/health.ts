@@ -1,16 +1,16 @@
 /** Reasons that lie in the state of the members. */
 import type { HealthRefusals } from '../../domain/message-params/refusals/health.ts';
-import { listAll, verb } from '../grammar.ts';
-import type { RefusalWords } from './types.ts';
+import { listAll, inflect } from '../grammar.ts';
+import type { RefusalMessages } from './types.ts';
 
-export const HEALTH_REFUSALS: RefusalWords<keyof HealthRefusals> = {
+export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
   'patch-unread': ({ members }) => `Whether a patch file lies on ${listAll(members)} could not be read.`,
   'patch-there': ({ members }) =>
     `A patch file already lies on ${listAll(members)}. Lockstep never overwrites one, and another could act at the same start.`,
   'tarball-there': ({ members }) =>
     `A recovery tarball lies on ${listAll(members)}: the next start would replace the database with it.`,
   'not-behind': ({ members }) =>
-    `It is not proven that ${listAll(members)} ${verb(members.length, 'fails because its version is behind', 'fail because their versions are behind')}: the newest fatal line says something else, or none was found.`,
+    `It is not proven that ${listAll(members)} ${inflect(members.length, 'fails because its version is behind', 'fail because their versions are behind')}: the newest fatal line says something else, or none was found.`,
   'snapd-at-work': ({ members }) => `snapd is changing LXD on ${listAll(members)} at this moment.`,
   'voters-unreached': () => 'No majority of the database voters can be reached.',
   'voters-stopped': ({ stopped, voters }) =>
@@ -19,7 +19,7 @@ export const HEALTH_REFUSALS: RefusalWords<keyof HealthRefusals> = {
     `cluster.healing_threshold is ${thresholdS} s: while members look offline LXD may start their instances a second time elsewhere. ` +
     (waiting.length === 0
       ? 'The live database could not be read through a serving member, so it is not changed.'
-      : `LXD can't change it while ${listAll(waiting)} ${verb(waiting.length, 'waits', 'wait')}, since a waiting member never answers.`),
+      : `LXD can't change it while ${listAll(waiting)} ${inflect(waiting.length, 'waits', 'wait')}, since a waiting member never answers.`),
   clocks: ({ spreadMs, limitMs }) =>
     `The members' clocks differ by ${(spreadMs / 1000).toFixed(1)} s; more than ${limitMs / 1000} s makes heartbeats and the patch's deadline unreliable.`,
   'disk-low': ({ members, factor }) =>

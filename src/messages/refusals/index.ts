@@ -1,20 +1,20 @@
 /** Why a recovery is refused, for whoever asked for it. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { RefusalSays } from '../../domain/message-params/refusals/index.ts';
-import { titleOf } from '../findings/index.ts';
+import type { RefusalParams } from '../../domain/message-params/refusals/index.ts';
+import { formatFindingTitle } from '../findings/index.ts';
 import { DEAD_ROW_REFUSALS } from './dead-row.ts';
 import { HEALTH_REFUSALS } from './health.ts';
 import { MEMBER_REFUSALS } from './members.ts';
-import { MOVE_REFUSALS } from './moves.ts';
+import { VERSION_CHANGE_REFUSALS } from './moves.ts';
 import { STRATEGY_REFUSALS } from './strategies.ts';
-import { UNDO_REFUSALS } from './undo.ts';
+import { ROLLBACK_REFUSALS } from './undo.ts';
 import { UPGRADE_REFUSALS } from './upgrade.ts';
 import { VERSION_REFUSALS } from './versions.ts';
-import type { RefusalWords } from './types.ts';
+import type { RefusalMessages } from './types.ts';
 
-const WORDS: RefusalWords<RefusalSays['of']> = {
+const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   finding: ({ finding, as }) => {
-    const title = titleOf(finding);
+    const title = formatFindingTitle(finding);
     switch (as) {
       case 'title':
         return title;
@@ -29,13 +29,13 @@ const WORDS: RefusalWords<RefusalSays['of']> = {
   ...MEMBER_REFUSALS,
   ...HEALTH_REFUSALS,
   ...VERSION_REFUSALS,
-  ...MOVE_REFUSALS,
+  ...VERSION_CHANGE_REFUSALS,
   ...STRATEGY_REFUSALS,
   ...DEAD_ROW_REFUSALS,
-  ...UNDO_REFUSALS,
+  ...ROLLBACK_REFUSALS,
   ...UPGRADE_REFUSALS,
 };
 
-export function refusalWords<K extends RefusalSays['of']>(says: RefusalSays<K>): string {
-  return WORDS[says.of](says);
+export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {
+  return REFUSAL_MESSAGES[params.of](params);
 }

@@ -1,9 +1,9 @@
 /** Reasons against bringing members to one build. */
-import type { MoveRefusals } from '../../domain/message-params/refusals/moves.ts';
-import { listAll, verb } from '../grammar.ts';
-import type { RefusalWords } from './types.ts';
+import type { VersionChangeRefusals } from '../../domain/message-params/refusals/moves.ts';
+import { listAll, inflect } from '../grammar.ts';
+import type { RefusalMessages } from './types.ts';
 
-export const MOVE_REFUSALS: RefusalWords<keyof MoveRefusals> = {
+export const VERSION_CHANGE_REFUSALS: RefusalMessages<keyof VersionChangeRefusals> = {
   'no-revision-kept': () =>
     'No member keeps this revision with a binary that could be read, so its API extensions are not known.',
   'no-version': () => 'This is neither a version of the release table nor a snap revision.',
@@ -19,7 +19,7 @@ export const MOVE_REFUSALS: RefusalWords<keyof MoveRefusals> = {
 
   'same-already': () => 'Every member has the same LXD already.',
   'rows-above': ({ rows, extensions }) =>
-    `${listAll(rows)} ${verb(rows.length, 'has a row', 'have rows')} above ${extensions}: equal binaries alone would leave every member in its crash loop. Taking all of them there is what planned-downgrade does.`,
+    `${listAll(rows)} ${inflect(rows.length, 'has a row', 'have rows')} above ${extensions}: equal binaries alone would leave every member in its crash loop. Taking all of them there is what planned-downgrade does.`,
   'no-target-named': ({ cluster }) =>
     `It takes the whole cluster to a lower version of its LTS track, named with --to. What that would do: /lxd check ${cluster} --to VERSION`,
   'fix-unknown': () => 'Whether that build waits for the others or fails is not known.',

@@ -1,5 +1,7 @@
 /** What the sentence of a reason is made of. */
-import type { RefusalSays } from '../../domain/message-params/refusals/index.ts';
+import type { RefusalParams } from '../../domain/message-params/refusals/index.ts';
 
 /** One function for each. */
-export type RefusalWords<K extends RefusalSays['of']> = { readonly [P in K]: (says: RefusalSays<P>) => string };
+export type RefusalMessages<K extends RefusalParams['of']> = {
+  readonly [P in K]: (params: RefusalParams<P>) => string;
+};

@@ -1,8 +1,8 @@
 /** Reasons against undoing a run. */
-import type { UndoRefusals } from '../../domain/message-params/refusals/undo.ts';
-import type { RefusalWords } from './types.ts';
+import type { RollbackRefusals } from '../../domain/message-params/refusals/undo.ts';
+import type { RefusalMessages } from './types.ts';
 
-export const UNDO_REFUSALS: RefusalWords<keyof UndoRefusals> = {
+export const ROLLBACK_REFUSALS: RefusalMessages<keyof RollbackRefusals> = {
   'no-run-named': () =>
     `It undoes one run that wrote a patch, named with --of: /lxd runs lists them. A backup is never put back by Lockstep: single ones are undone by LXD itself, and all of them together is an emergency's work by hand.`,
   'given-up': ({ member }) =>

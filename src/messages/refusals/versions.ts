@@ -1,11 +1,11 @@
 /** Reasons that lie in what runs and what is recorded. */
 import type { VersionRefusals } from '../../domain/message-params/refusals/versions.ts';
-import { byHandWords } from '../by-hand.ts';
-import { listAll, verb } from '../grammar.ts';
-import type { RefusalWords } from './types.ts';
-import { phraseText } from '../../domain/common/rich-text.ts';
+import { formatManualFix } from '../by-hand.ts';
+import { listAll, inflect } from '../grammar.ts';
+import type { RefusalMessages } from './types.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
 
-export const VERSION_REFUSALS: RefusalWords<keyof VersionRefusals> = {
+export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>
     `The number of API extensions of LXD on ${listAll(members)} could not be measured, and Lockstep does not guess it.`,
   'counts-disagree': ({ members }) => `Two measurements of the API extensions of LXD on ${listAll(members)} disagree.`,
@@ -14,17 +14,17 @@ export const VERSION_REFUSALS: RefusalWords<keyof VersionRefusals> = {
   'lxd-debug': ({ members }) =>
     `An lxd.debug on ${listAll(members)} replaces the snap's binary, so the installed revision says nothing.`,
   'binaries-differ': ({ builds }) => {
-    const words = builds.map(
+    const labels = builds.map(
       ({ version, extensions, members }) =>
         `${version ?? 'an unknown version'} (${extensions ?? '?'} API extensions) on ${members.join(', ')}`,
     );
-    return `The members run different LXD: ${words.join('; ')}.`;
+    return `The members run different LXD: ${labels.join('; ')}.`;
   },
   'rows-latent': ({ members }) =>
     `The row of ${listAll(members)} does not hold what the daemon there runs: green today, stuck at its next restart.`,
   'wait-for-others': ({ members, areOthersHigher }) =>
-    `${listAll(members)} ${verb(members.length, 'waits', 'wait')} for the others: ${areOthersHigher ? 'they have a higher LXD' : 'an upgrade was begun and not finished'}.`,
-  'roll-forward': ({ byHand }) => `${phraseText(byHandWords(byHand))}.`,
+    `${listAll(members)} ${inflect(members.length, 'waits', 'wait')} for the others: ${areOthersHigher ? 'they have a higher LXD' : 'an upgrade was begun and not finished'}.`,
+  'roll-forward': ({ byHand }) => `${richTextToString(formatManualFix(byHand))}.`,
   'another-runs': ({ members }) =>
     `The daemon on ${listAll(members)} still runs another binary than the one installed.`,
   'database-newer': ({ schema, known }) =>

@@ -2,12 +2,12 @@
 import type { ReportSubject } from '../../domain/timeline/subject.ts';
 
 export const REPORT_PAGE = {
-  made: (at: string, generator: string) => `Made ${at} by ${generator}. All times are UTC.`,
+  generated: (at: string, generator: string) => `Made ${at} by ${generator}. All times are UTC.`,
   skip: () => 'Skip to the timeline',
-  picture: () => 'Picture of the timeline',
-  nothingHelped: () => 'Nothing is on record.',
-  leftToDo: () => 'Left to do',
-  nothingLeft: () => 'Nothing that the record knows of.',
+  chart: () => 'Picture of the timeline',
+  noResolution: () => 'Nothing is on record.',
+  openItems: () => 'Left to do',
+  noOpenItems: () => 'Nothing that the record knows of.',
   noRun: () => 'No run belongs to this.',
   nothingSent: () => 'Nothing was sent to any member.',
   toFillIn: () => 'To be filled in.',
@@ -22,23 +22,23 @@ export const REPORT_PAGE = {
 } as const;
 
 /** `code` marks what one types, as the format does that. */
-export function chainHeadWords({ head }: ReportSubject, code: (text: string) => string): string {
+export function formatChainHeadFooter({ head }: ReportSubject, code: (text: string) => string): string {
   if (head === null) return 'The chain is empty.';
   const check = code(`lockstep audit verify --expect ${head.hash}`);
   return `The chain’s head when this was made: entry ${head.sequence}, ${code(head.hash)}. Check it with ${check}.`;
 }
 
-export const PICTURE = {
+export const CHART_MESSAGES = {
   changedBetween: () => 'changed in between',
   notDrawn: (members: number) => ` ${members} more members are not drawn.`,
   description: (range: string, more: string) => `${range} What each member did over time.${more}`,
   older: (entries: number) =>
     ` ${entries === 1 ? 'One entry is' : `${entries} entries are`} older than this and at the left edge.`,
-  noneServes: () => 'No member serves',
-  someServeNot: () => 'Some members do not serve',
-  noneServesFor: (lasted: string) => `no member serves, ${lasted}`,
+  totalOutage: () => 'No member serves',
+  partialOutage: () => 'Some members do not serve',
+  totalOutageFor: (duration: string) => `no member serves, ${duration}`,
   ended: () => 'refused, failed, abort',
   started: () => 'run started, resumed',
-  watchSpoke: () => 'the watch spoke',
-  notSeen: () => 'nobody looked before',
+  monitoringAlert: () => 'the watch spoke',
+  monitoringGap: () => 'nobody looked before',
 } as const;

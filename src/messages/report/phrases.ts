@@ -3,15 +3,15 @@
  * ended, what an incident took. Pure; escapes nothing: each format escapes in its own way.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { describeDuration } from '../spans.ts';
-import type { Incident, Moment } from '../../domain/incident/incident.ts';
+import { formatDuration } from '../spans.ts';
+import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { MemberState, TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
-import { visibleLine } from '../../domain/common/visible.ts';
-import { stepWords as noteWords } from '../runs/step.ts';
-import { entryNumbersWords } from '../entries.ts';
-import type { Length } from '../../domain/timeline/lanes.ts';
+import { toVisibleLine } from '../../domain/common/visible.ts';
+import { formatStepNote as noteWords } from '../runs/step.ts';
+import { formatEntryNumbers } from '../entries.ts';
+import type { DurationRange } from '../../domain/timeline/lanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/timeline/subject.ts';
 import { isoTime, shortTime } from '../cards/values.ts';
 
@@ -29,7 +29,7 @@ export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
 export const KIND_GROUPS = ['incident', 'finding', 'member', 'run', 'approval', 'step', 'note', 'other'] as const;
 export type KindGroup = (typeof KIND_GROUPS)[number];
 
-const GROUP_OF: Readonly<Record<TimelineKind, KindGroup>> = {
+const GROUP_BY_KIND: Readonly<Record<TimelineKind, KindGroup>> = {
   'finding-appeared': 'finding',
   'finding-cleared': 'finding',
   'status-read': 'other',
@@ -68,8 +68,8 @@ const GROUP_OF: Readonly<Record<TimelineKind, KindGroup>> = {
 };
 
 /** A kind that an older or newer version wrote counts as another. */
-export function groupOf(kind: TimelineKind): KindGroup {
-  const groups: Readonly<Record<string, KindGroup>> = GROUP_OF;
+export function getKindGroup(kind: TimelineKind): KindGroup {
+  const groups: Readonly<Record<string, KindGroup>> = GROUP_BY_KIND;
   return groups[kind] ?? 'other';
 }
 
@@ -78,14 +78,14 @@ export function isOneDay(range: TimeRange | null): boolean {
   return range !== null && isSameDay(range.from, range.to);
 }
 
-function isSameDay(one: number, other: number): boolean {
-  return isoTime(one).slice(0, 10) === isoTime(other).slice(0, 10);
+function isSameDay(first: number, second: number): boolean {
+  return isoTime(first).slice(0, 10) === isoTime(second).slice(0, 10);
 }
 
-export function reportTitle({ kind, name, incident, cluster }: ReportSubject): string {
+export function formatReportTitle({ kind, name, incident, cluster }: ReportSubject): string {
   switch (kind) {
     case 'incident':
-      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${visibleLine(incident.title)}`}`;
+      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${toVisibleLine(incident.title)}`}`;
     case 'run':
       return `Report of run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
     case 'cluster':
@@ -97,34 +97,34 @@ export function reportTitle({ kind, name, incident, cluster }: ReportSubject): s
   }
 }
 
-export function rangeWords({ entries, range }: ReportSubject): string {
+export function formatReportRange({ entries, range }: ReportSubject): string {
   if (range === null) return 'No entries.';
   const count = entries.length === 1 ? 'One entry' : `${entries.length} entries`;
-  return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${describeDuration(range.to - range.from)}).`;
+  return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${formatDuration(range.to - range.from)}).`;
 }
 
 /** `not so yet at 01:15:30Z`, `recorded 5 min later`. */
-export function marksOf({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
+export function listEntryAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
   return [
-    ...(entry.since === undefined ? [] : [`not so yet at ${momentBefore(entry.since, entry.happenedAt)}`]),
-    ...(entry.includes === undefined ? [] : [`${entryNumbersWords(entry.includes)} led to it`]),
-    ...(lateMs === null ? [] : [`recorded ${describeDuration(lateMs)} later`]),
+    ...(entry.since === undefined ? [] : [`not so yet at ${formatEarlierTime(entry.since, entry.happenedAt)}`]),
+    ...(entry.includes === undefined ? [] : [`${formatEntryNumbers(entry.includes)} led to it`]),
+    ...(lateMs === null ? [] : [`recorded ${formatDuration(lateMs)} later`]),
     ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
     ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
   ];
 }
 
-function momentBefore(at: number, later: number): string {
+function formatEarlierTime(at: number, later: number): string {
   return isSameDay(at, later) ? shortTime(at).slice(11) : shortTime(at);
 }
 
 /** What an entry says, as one line that can be shown. Every format shows exactly this. */
-export function entryText({ text }: Pick<TimelineEntry, 'text'>): string {
-  return visibleLine(text);
+export function formatReportEntryText({ text }: Pick<TimelineEntry, 'text'>): string {
+  return toVisibleLine(text);
 }
 
 /** `done in 4 s, exit 0: backup of 12 MB`. */
-export function stepOutcomeWords({
+export function formatStepResult({
   state,
   startedAt,
   endedAt,
@@ -132,31 +132,31 @@ export function stepOutcomeWords({
   note,
   attempts,
 }: Run['steps'][number]): string {
-  const took = startedAt === null || endedAt === null ? '' : ` in ${describeDuration(endedAt - startedAt)}`;
+  const took = startedAt === null || endedAt === null ? '' : ` in ${formatDuration(endedAt - startedAt)}`;
   const exit = exitCode === null ? '' : `, exit ${exitCode}`;
   const tries = attempts > 1 ? `, sent ${attempts} times` : '';
-  return `${state}${took}${exit}${tries}${note === null ? '' : `: ${visibleLine(noteWords(note))}`}`;
+  return `${state}${took}${exit}${tries}${note === null ? '' : `: ${toVisibleLine(noteWords(note))}`}`;
 }
 
 /** `rolled-back, 4 min, requested by …, approved by …`. */
-export function runSummaryWords(run: Run): string {
+export function formatReportRunSummary(run: Run): string {
   const { state, startedAt, endedAt, requesterDescribedAs, approvals } = run;
-  const took = startedAt === null || endedAt === null ? '' : ` after ${describeDuration(endedAt - startedAt)}`;
+  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
   const decided = approvals.map(
     ({ decision, describedAs, at }) =>
-      `${decision === 'approve' ? 'approved' : 'rejected'} by ${visibleLine(describedAs)} at ${shortTime(at)}`,
+      `${decision === 'approve' ? 'approved' : 'rejected'} by ${toVisibleLine(describedAs)} at ${shortTime(at)}`,
   );
-  return [`${state}${took}`, `requested by ${visibleLine(requesterDescribedAs)}`, ...decided].join(', ');
+  return [`${state}${took}`, `requested by ${toVisibleLine(requesterDescribedAs)}`, ...decided].join(', ');
 }
 
 /** Milestones of an incident: label and value. */
-export function milestonesOf(incident: Incident): readonly (readonly [label: string, value: string])[] {
-  const since = (moment: Moment | null): string =>
+export function listIncidentMilestones(incident: Incident): readonly (readonly [label: string, value: string])[] {
+  const since = (moment: Attribution | null): string =>
     moment === null
       ? 'not yet'
-      : `${shortTime(moment.at)} by ${visibleLine(moment.by)}, ${describeDuration(moment.at - incident.opened.at)} after it was opened`;
+      : `${shortTime(moment.at)} by ${toVisibleLine(moment.by)}, ${formatDuration(moment.at - incident.opened.at)} after it was opened`;
   return [
-    ['Opened', `${shortTime(incident.opened.at)} by ${visibleLine(incident.opened.by)}`],
+    ['Opened', `${shortTime(incident.opened.at)} by ${toVisibleLine(incident.opened.by)}`],
     ['Acknowledged', since(incident.acknowledged)],
     ['Mitigated', since(incident.mitigated)],
     ['Resolved', since(incident.resolved)],
@@ -165,8 +165,8 @@ export function milestonesOf(incident: Incident): readonly (readonly [label: str
 }
 
 /** One duration where it is known, else the two between which it lies. */
-export function lengthWords({ least, most }: Length): string {
-  const [from, to] = [describeDuration(least), describeDuration(most)];
+export function formatDurationRange({ least, most }: DurationRange): string {
+  const [from, to] = [formatDuration(least), formatDuration(most)];
   if (from === to) return to;
   if (least < 1000) return `at most ${to}`;
   const [, count, unit] = /^(\d+) (\S+)$/.exec(from) ?? [];

@@ -2,34 +2,41 @@
  * What a report says besides its entries, as values: summary, impact, detection, what helped, what is left to do. Pure. Markdown and
  * HTML show the same sentences; all of them are plain text that the format has still to escape.
  */
-import { describeDuration } from '../spans.ts';
+import { formatDuration } from '../spans.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import { visibleLine } from '../../domain/common/visible.ts';
-import { followUpWords, planWords } from '../plans/index.ts';
-import { lanesOf, lengthOf, outagesOf, outOf } from '../../domain/timeline/lanes.ts';
+import { toVisibleLine } from '../../domain/common/visible.ts';
+import { formatExcludedFollowUp, formatPlan } from '../plans/index.ts';
+import { buildSwimlanes, getOutageDuration, findOutages, getMemberDowntime } from '../../domain/timeline/lanes.ts';
 import type { ReportSubject } from '../../domain/timeline/subject.ts';
-import { isOneDay, lengthWords, milestonesOf, rangeWords, runSummaryWords, entryText } from './phrases.ts';
+import {
+  isOneDay,
+  formatDurationRange,
+  listIncidentMilestones,
+  formatReportRange,
+  formatReportRunSummary,
+  formatReportEntryText,
+} from './phrases.ts';
 import { shortTime } from '../cards/values.ts';
 
-export type Pair = readonly [label: string, value: string];
+export type LabeledValue = readonly [label: string, value: string];
 
-export function summaryOf(subject: ReportSubject): readonly Pair[] {
+export function buildReportSummary(subject: ReportSubject): readonly LabeledValue[] {
   const { incident, cluster, runs } = subject;
-  const first: readonly Pair[] =
+  const first: readonly LabeledValue[] =
     incident === null
       ? [['Cluster', cluster ?? 'several']]
       : [
           ['Cluster', incident.cluster],
           ['Severity', incident.severity],
           ['State', incident.state],
-          ['Led by', incident.lead === null ? 'nobody' : visibleLine(incident.lead)],
-          ...milestonesOf(incident),
-          ...(incident.summary === null ? [] : [['In short', visibleLine(incident.summary)] as const]),
+          ['Led by', incident.lead === null ? 'nobody' : toVisibleLine(incident.lead)],
+          ...listIncidentMilestones(incident),
+          ...(incident.summary === null ? [] : [['In short', toVisibleLine(incident.summary)] as const]),
         ];
   return [
     ...first,
-    ['On record', rangeWords(subject)],
-    ...runs.map((run): Pair => [`Run ${run.id}`, `${run.strategy}: ${runSummaryWords(run)}`]),
+    ['On record', formatReportRange(subject)],
+    ...runs.map((run): LabeledValue => [`Run ${run.id}`, `${run.strategy}: ${formatReportRunSummary(run)}`]),
   ];
 }
 
@@ -38,39 +45,39 @@ export interface Impact {
   readonly members: readonly { readonly member: string; readonly out: string; readonly states: string }[];
 }
 
-export function impactOf(subject: ReportSubject): Impact {
-  const lanes = lanesOf(subject);
-  const outages = outagesOf(lanes);
-  const whole = outages.filter((outage) => outage.whole);
+export function buildReportImpact(subject: ReportSubject): Impact {
+  const lanes = buildSwimlanes(subject);
+  const outages = findOutages(lanes);
+  const totalOutages = outages.filter((outage) => outage.whole);
   const sentences =
     outages.length === 0
       ? ['No member was seen not to serve.']
       : [
-          `At least one member was seen not to serve for ${lengthWords(lengthOf(outages))}.`,
-          whole.length === 0
+          `At least one member was seen not to serve for ${formatDurationRange(getOutageDuration(outages))}.`,
+          totalOutages.length === 0
             ? 'At no time did every member fail at once.'
-            : `No member that was seen served for ${lengthWords(lengthOf(whole))}: nobody could manage the cluster then.`,
+            : `No member that was seen served for ${formatDurationRange(getOutageDuration(totalOutages))}: nobody could manage the cluster then.`,
         ];
-  const stopped = subject.runs
+  const instanceImpact = subject.runs
     .filter(({ startedAt }) => startedAt !== null)
-    .map(({ id, plan }) => `Instances in run ${id}, as its plan said: ${visibleLine(planWords(plan).instances)}`);
+    .map(({ id, plan }) => `Instances in run ${id}, as its plan said: ${toVisibleLine(formatPlan(plan).instances)}`);
   return {
-    sentences: [...sentences, ...stopped],
+    sentences: [...sentences, ...instanceImpact],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
-      out: lengthWords(outOf(lane)),
-      states: lane.segments.map(({ state, from }) => `${state} ${momentOf(from, subject)}`).join(', '),
+      out: formatDurationRange(getMemberDowntime(lane)),
+      states: lane.segments.map(({ state, from }) => `${state} ${formatTimestamp(from, subject)}`).join(', '),
     })),
   };
 }
 
 /** Without the date where all of it is of one day. */
-function momentOf(at: number, { range }: ReportSubject): string {
+function formatTimestamp(at: number, { range }: ReportSubject): string {
   return isOneDay(range) ? shortTime(at).slice(11) : shortTime(at);
 }
 
-export function detectionOf({ entries, incident }: ReportSubject): readonly string[] {
-  const opened = incident === null ? [] : [`Opened by ${ORIGIN_WORDS[incident.origin]}.`];
+export function buildReportDetection({ entries, incident }: ReportSubject): readonly string[] {
+  const opened = incident === null ? [] : [`Opened by ${ORIGIN_LABELS[incident.origin]}.`];
   const first = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.finding !== 'in-step');
   if (first === undefined) return [...opened, 'No finding is on record.'];
   const { entry } = first;
@@ -78,44 +85,44 @@ export function detectionOf({ entries, incident }: ReportSubject): readonly stri
   const late =
     incident === null || incident.opened.at < entry.happenedAt
       ? ''
-      : ` (the incident was opened ${describeDuration(incident.opened.at - entry.happenedAt)} later)`;
+      : ` (the incident was opened ${formatDuration(incident.opened.at - entry.happenedAt)} later)`;
   return [
     ...opened,
-    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${entryText(entry)}${late}`,
+    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${formatReportEntryText(entry)}${late}`,
   ];
 }
 
-const ORIGIN_WORDS = { person: 'a person', recover: 'a recovery that was asked for', watch: 'the watch' } as const;
+const ORIGIN_LABELS = { person: 'a person', recover: 'a recovery that was asked for', watch: 'the watch' } as const;
 
-export function helpedBy({ runs, entries }: ReportSubject): readonly string[] {
-  const good = runs.filter(({ state }) => state === 'succeeded');
+export function buildReportResolution({ runs, entries }: ReportSubject): readonly string[] {
+  const succeeded = runs.filter(({ state }) => state === 'succeeded');
   const cleared = entries.filter(({ entry }) => entry.kind === 'finding-cleared');
   return [
-    ...good.map(
+    ...succeeded.map(
       (run) =>
         `Run ${run.id} (${run.strategy}) ended verified${run.endedAt === null ? '' : ` at ${shortTime(run.endedAt)}`}.`,
     ),
-    ...(cleared.length === 0 ? [] : [clearedWords(cleared)]),
+    ...(cleared.length === 0 ? [] : [formatClearedFindings(cleared)]),
   ];
 }
 
-function clearedWords(cleared: readonly OrderedEntry[]): string {
+function formatClearedFindings(cleared: readonly OrderedEntry[]): string {
   const last = cleared.at(-1)?.entry;
   const when = last === undefined ? '' : `, the last at ${shortTime(last.happenedAt)} (entry ${last.sequence})`;
   return `${cleared.length === 1 ? 'One finding was' : `${cleared.length} findings were`} seen to be gone${when}.`;
 }
 
 /** What the record itself says is not done; people add theirs. */
-export function leftToDo(subject: ReportSubject): readonly string[] {
+export function listOpenItems(subject: ReportSubject): readonly string[] {
   const { incident, runs } = subject;
   const open = runs.filter(({ endedAt, state }) => endedAt === null && state !== 'rejected');
   const accepted = runs.filter(({ state }) => state === 'accepted');
-  const givenUp = runs.flatMap(({ state, plan }) =>
+  const excludedMembers = runs.flatMap(({ state, plan }) =>
     (state === 'succeeded' || state === 'accepted') && plan.givenUp !== undefined
-      ? [visibleLine(followUpWords(plan.givenUp))]
+      ? [toVisibleLine(formatExcludedFollowUp(plan.givenUp))]
       : [],
   );
-  const out = lanesOf(subject).flatMap((lane) => {
+  const membersDown = buildSwimlanes(subject).flatMap((lane) => {
     const last = lane.segments.at(-1);
     return last === undefined || last.state === 'serving' ? [] : [`${lane.member} was last seen ${last.state}.`];
   });
@@ -125,7 +132,7 @@ export function leftToDo(subject: ReportSubject): readonly string[] {
       : []),
     ...open.map(({ id, state }) => `Run ${id} is ${state}.`),
     ...accepted.map(({ id }) => `Run ${id} ended on a person's word, which is no success: see what its card says.`),
-    ...givenUp,
-    ...out,
+    ...excludedMembers,
+    ...membersDown,
   ];
 }

@@ -1,11 +1,11 @@
 /** The end of a run that is not what was planned, and instances that LXD started by itself. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { EndSays, StartedOn } from '../../domain/message-params/end.ts';
-import { verb } from '../grammar.ts';
+import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/end.ts';
+import { inflect } from '../grammar.ts';
 
 /** One sentence. */
-export function unmetWords(unmet: EndSays): string {
+export function formatVerificationFailure(unmet: UnmetCheckParams): string {
   const { member } = unmet;
   switch (unmet.code) {
     case 'no-live-rows':
@@ -35,7 +35,7 @@ export function unmetWords(unmet: EndSays): string {
     case 'lxcfs-ended':
       return unmet.containers === null
         ? `No LXCFS runs on ${member}; before the run one did.`
-        : `LXCFS has ended on ${member} under ${containersWords(unmet.containers)}: memory and load can’t be read there until a restart.`;
+        : `LXCFS has ended on ${member} under ${formatContainers(unmet.containers)}: memory and load can’t be read there until a restart.`;
     case 'unreachable':
       return `${member} could not be read.`;
     case 'not-ready':
@@ -61,22 +61,22 @@ export function unmetWords(unmet: EndSays): string {
   }
 }
 
-function containersWords(count: number): string {
+function formatContainers(count: number): string {
   return count === 1 ? 'a container that still runs' : `${count} containers that still run`;
 }
 
 /** Why its incident is mitigated. */
-export function mitigatedWords(run: RunId, as: 'succeeded' | 'accepted'): string {
+export function formatMitigationReason(run: RunId, as: 'succeeded' | 'accepted'): string {
   return `${run} ${as === 'succeeded' ? 'succeeded' : 'is accepted'}, and the cluster is in step.`;
 }
 
 /** A sentence; empty when there are none. */
-export function startedWords(started: readonly StartedOn[]): string {
+export function formatAutoStarted(started: readonly StartedInstances[]): string {
   if (started.length === 0) return '';
   const total = started.reduce((sum, { all }) => sum + all, 0);
   const lists = started.map(({ member, names, all }) => {
     const more = all > names.length ? ` and ${all - names.length} more` : '';
     return `${member}: ${names.join(', ')}${more}`;
   });
-  return `${total} ${verb(total, 'instance runs', 'instances run')} that did not before, which is LXD’s own doing: ${lists.join('; ')}.`;
+  return `${total} ${inflect(total, 'instance runs', 'instances run')} that did not before, which is LXD’s own doing: ${lists.join('; ')}.`;
 }

@@ -2,9 +2,9 @@
  * What a step's text meant by `reason=WORD`, in words for a person who has not read the text. Owns one sentence per word; a word
  * that is missing here is shown as it is. Holds no decision: what follows from a step's end is the engine's.
  */
-const NO_ROOM = 'could not be written on the member; its disk may be full or read-only';
+const WRITE_FAILED = 'could not be written on the member; its disk may be full or read-only';
 
-const WORDS: Readonly<Record<string, string>> = {
+const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'taken-over': "the run's lease on the member has expired, was removed, or was taken over by another Lockstep",
   ack: 'snapd did not take the assertions of the new snap',
   archive: 'the archive of the database holds nothing',
@@ -17,7 +17,7 @@ const WORDS: Readonly<Record<string, string>> = {
   clock: 'the member did not tell its time',
   'disk-low': 'there is too little free space for the backup',
   draft: 'an unfinished file of this run could not be removed',
-  folder: `the folder for this run ${NO_ROOM}`,
+  folder: `the folder for this run ${WRITE_FAILED}`,
   free: 'the free space could not be read',
   held: 'another Lockstep installation holds the member',
   link: 'a file could not be put in its place without overwriting another',
@@ -26,7 +26,7 @@ const WORDS: Readonly<Record<string, string>> = {
   locked: 'somebody else held the lock of the marker',
   instances: 'fewer instances run than before the new LXD came',
   lxcfs: 'LXCFS ended together with LXD; containers may have lost their view of memory and load',
-  mark: `a note of this run ${NO_ROOM}`,
+  mark: `a note of this run ${WRITE_FAILED}`,
   'no-answer': 'LXD did not answer',
   'no-database': 'LXD has no database directory there',
   'no-flock': 'the member has no "flock" command (package util-linux)',
@@ -43,7 +43,7 @@ const WORDS: Readonly<Record<string, string>> = {
   'not-steady': 'the new LXD does not stay up',
   'not-there': 'the new LXD does not answer yet',
   'not-taken': 'LXD did not take the setting',
-  notes: `the notes of this run ${NO_ROOM}`,
+  notes: `the notes of this run ${WRITE_FAILED}`,
   'old-file': 'the file of the present snap could not be kept; the disk may be full',
   'orphan-daemon': 'an LXD process runs outside its service',
   'other-file': 'another file lies ready than the one that was approved',
@@ -57,7 +57,7 @@ const WORDS: Readonly<Record<string, string>> = {
   'recovery-tarball': 'there is a recovery tarball, which LXD would unpack at its start',
   remove: 'a file of this run could not be removed',
   'remove-expired': 'an expired patch file of this run could not be removed',
-  rename: `the marker ${NO_ROOM}`,
+  rename: `the marker ${WRITE_FAILED}`,
   revision: 'another revision is installed than the plan expected',
   'rows-changed': 'the recorded numbers are not the ones that the plan was made from',
   running: 'LXD runs, so that its database can not be copied whole',
@@ -75,7 +75,7 @@ const WORDS: Readonly<Record<string, string>> = {
   'snap-switch': 'snapd refused to follow the channel or the cohort',
   snapd: 'snapd did not answer',
   sockets: 'the sockets of LXD could not be switched',
-  'state-file': `LXD's state file ${NO_ROOM}`,
+  'state-file': `LXD's state file ${WRITE_FAILED}`,
   'still-active': 'LXD is still active',
   'still-behind': 'LXD starts again and still finds higher numbers in the database than its own',
   'still-ending': 'LXD has not ended yet',
@@ -91,10 +91,10 @@ const WORDS: Readonly<Record<string, string>> = {
   'unit-failed': 'the service of LXD has failed',
   unreadable: "something lies in the marker's place that is no marker",
   verify: 'the backup did not read back as it was written',
-  write: `a file of this run ${NO_ROOM}`,
+  write: `a file of this run ${WRITE_FAILED}`,
 };
 
 /** Null for a word without a sentence. */
-export function reasonInWords(reason: string): string | null {
-  return Object.hasOwn(WORDS, reason) ? (WORDS[reason] ?? null) : null;
+export function explainStepReason(reason: string): string | null {
+  return Object.hasOwn(REASON_MESSAGES, reason) ? (REASON_MESSAGES[reason] ?? null) : null;
 }

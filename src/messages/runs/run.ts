@@ -1,79 +1,92 @@
 /** What is told of a run: each thing a sentence or two, read one after the other. */
-import { MARKER_PATH } from '../../domain/diagnosis/held.ts';
-import { describeDuration, momentWords } from '../spans.ts';
-import { saysOf } from '../../domain/timeline/older-texts.ts';
-import { healingByHand } from '../by-hand.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
+import { formatDuration, formatScheduledTime } from '../spans.ts';
+import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
+import { buildHealingCommand } from '../by-hand.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { EntrySays } from '../../domain/message-params/entry.ts';
-import type { RunFacts, RunSays, WayCode } from '../../domain/message-params/run.ts';
-import { BREAK_GLASS_MARK, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { accessWords, countWords } from '../access.ts';
-import { changedWords, misfitWords } from '../changed.ts';
-import { laterWords } from '../later.ts';
-import { startedWords, unmetWords } from './end.ts';
-import { stepWords } from './step.ts';
+import type { EntryPayload } from '../../domain/message-params/entry.ts';
+import type { RunEventFields, RunEvent, RemediationCode } from '../../domain/message-params/run.ts';
+import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
+import { formatPlanChange, formatPlanMismatch } from '../changed.ts';
+import { formatUnknownCode } from '../later.ts';
+import { formatAutoStarted, formatVerificationFailure } from './end.ts';
+import { formatStepNote } from './step.ts';
 import { shortTime } from '../cards/values.ts';
-import { listOf } from '../grammar.ts';
-import { commandWords } from '../../domain/finding/remediation.ts';
-import { type Phrase, lxd, bare, joined, phraseText, phrase } from '../../domain/common/rich-text.ts';
+import { listTruncated } from '../grammar.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import {
+  type RichText,
+  lxdCommand,
+  unprefixedCommand,
+  joinRichText,
+  richTextToString,
+  richText,
+} from '../../domain/common/rich-text.ts';
 
-export function runWords(says: readonly RunSays[]): string {
-  return says.map((one) => phraseText(isWay(one) ? phrase`Next: ${wayWords(one)}` : sentenceWords(one))).join(' ');
+export function formatRunEvents(payload: readonly RunEvent[]): string {
+  return payload
+    .map((one) => richTextToString(isNextStep(one) ? richText`Next: ${formatNextStep(one)}` : formatSentence(one)))
+    .join(' ');
 }
 
 /** What to do next about the run, without `Next:`. */
-export function nextStepWords({ explanation }: Pick<Run, 'explanation'>): Phrase {
-  return joined((explanation ?? []).filter(isWay).map(wayWords), ' ');
+export function formatRunNextSteps({ explanation }: Pick<Run, 'explanation'>): RichText {
+  return joinRichText((explanation ?? []).filter(isNextStep).map(formatNextStep), ' ');
 }
 
 /** Why the run stands where it does, with what to do next. */
-export function explanationWords({ explanation }: Pick<Run, 'explanation'>): string | null {
-  return explanation === null ? null : runWords(explanation);
+export function formatRunExplanation({ explanation }: Pick<Run, 'explanation'>): string | null {
+  return explanation === null ? null : formatRunEvents(explanation);
 }
 
-interface Told {
-  readonly told: Phrase;
+interface EntryText {
+  readonly told: RichText;
   /** What to do next, without `Next:`. */
-  readonly next: Phrase | null;
+  readonly next: RichText | null;
 }
 
 /** On a run's card, where buttons say what to do next: a step by its title, and once for all members on which it went the same way. */
-export function cardWords(says: readonly RunSays[]): Phrase {
-  const open = says.filter((one) => one.code === 'step-open');
-  const sentences = says.flatMap((one): readonly Phrase[] => {
-    if (isWay(one)) return [];
-    if (one.code !== 'step-open') return [sentenceWords(one)];
-    const alike = open.filter((other) => endKeyOf(other) === endKeyOf(one));
-    return alike[0] === one
-      ? [`${stepEndWords(one, listOf(alike.map(({ member }) => member)))}: ${noteWords(one)}.`]
+export function formatRunEventsForCard(payload: readonly RunEvent[]): RichText {
+  const open = payload.filter((one) => one.code === 'step-open');
+  const sentences = payload.flatMap((one): readonly RichText[] => {
+    if (isNextStep(one)) return [];
+    if (one.code !== 'step-open') return [formatSentence(one)];
+    const sameResult = open.filter((other) => buildResultKey(other) === buildResultKey(one));
+    return sameResult[0] === one
+      ? [`${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one)}.`]
       : [];
   });
-  return joined(sentences, ' ');
+  return joinRichText(sentences, ' ');
 }
 
-function endKeyOf({ id, state, note }: RunFacts['step-open']): string {
+function buildResultKey({ id, state, note }: RunEventFields['step-open']): string {
   return JSON.stringify([id, state, note]);
 }
 
-function stepEndWords({ title, state }: RunFacts['step-open'], where: string): string {
+function formatStepOutcome({ title, state }: RunEventFields['step-open'], where: string): string {
   return state === 'failed' ? `"${title}" failed on ${where}` : `"${title}" on ${where} is ${state}`;
 }
 
-function noteWords({ note }: RunFacts['step-open']): string {
-  return note === null ? 'no reason given' : stepWords(note);
+function formatNote({ note }: RunEventFields['step-open']): string {
+  return note === null ? 'no reason given' : formatStepNote(note);
 }
 
 /** An entry is shown as it was written, but for what to do next. */
-export function entryWords(entry: TimelineEntry): Told {
-  const says = saysOf(entry).filter(isOfRun);
-  const ways = says.filter(isWay).map(wayWords);
-  if (ways.length > 0) return { told: runWords(says.filter((one) => !isWay(one))), next: joined(ways, ' ') };
-  const [advised] = saysOf(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
-  const told = advised === undefined ? entry.text : joined([entry.text.slice(0, -advised.length), bare(advised)]);
+export function formatTimelineEntry(entry: TimelineEntry): EntryText {
+  const payload = getEntryPayloads(entry).filter(isRunEvent);
+  const nextSteps = payload.filter(isNextStep).map(formatNextStep);
+  if (nextSteps.length > 0)
+    return { told: formatRunEvents(payload.filter((one) => !isNextStep(one))), next: joinRichText(nextSteps, ' ') };
+  const [suggestedCommand] = getEntryPayloads(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
+  const told =
+    suggestedCommand === undefined
+      ? entry.text
+      : joinRichText([entry.text.slice(0, -suggestedCommand.length), unprefixedCommand(suggestedCommand)]);
   return { told, next: null };
 }
 
-const OF_OTHERS: Readonly<Record<Exclude<EntrySays, RunSays>['code'], true>> = {
+const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], true>> = {
   'incident-opened': true,
   'incident-acknowledged': true,
   'incident-mitigated': true,
@@ -87,30 +100,32 @@ const OF_OTHERS: Readonly<Record<Exclude<EntrySays, RunSays>['code'], true>> = {
   over: true,
 };
 
-function isOfRun(says: EntrySays): says is RunSays {
-  return !Object.hasOwn(OF_OTHERS, says.code);
+function isRunEvent(payload: EntryPayload): payload is RunEvent {
+  return !Object.hasOwn(NON_RUN_CODES, payload.code);
 }
 
-function isWay(says: RunSays): says is RunSays<WayCode> {
-  return Object.hasOwn(WAYS, says.code);
+function isNextStep(payload: RunEvent): payload is RunEvent<RemediationCode> {
+  return Object.hasOwn(NEXT_STEP_MESSAGES, payload.code);
 }
 
-function sentenceOf(says: RunSays): Phrase {
-  return isWay(says) ? wayWords(says) : sentenceWords(says);
+function formatEvent(payload: RunEvent): RichText {
+  return isNextStep(payload) ? formatNextStep(payload) : formatSentence(payload);
 }
 
-function wayWords<C extends WayCode>(says: RunSays<C>): Phrase {
-  return WAYS[says.code](says);
+function formatNextStep<C extends RemediationCode>(payload: RunEvent<C>): RichText {
+  return NEXT_STEP_MESSAGES[payload.code](payload);
 }
 
-function sentenceWords<C extends SentenceCode>(says: RunSays<C>): Phrase {
-  return Object.hasOwn(WORDS, says.code) ? WORDS[says.code](says) : laterWords(says);
+function formatSentence<C extends SentenceCode>(payload: RunEvent<C>): RichText {
+  return Object.hasOwn(EVENT_MESSAGES, payload.code)
+    ? EVENT_MESSAGES[payload.code](payload)
+    : formatUnknownCode(payload);
 }
 
-type SentenceCode = Exclude<keyof RunFacts, WayCode>;
-type WordsFor<Code extends keyof RunFacts> = { readonly [C in Code]: (says: RunSays<C>) => Phrase };
+type SentenceCode = Exclude<keyof RunEventFields, RemediationCode>;
+type EventFormatters<Code extends keyof RunEventFields> = { readonly [C in Code]: (payload: RunEvent<C>) => RichText };
 
-const STANDS: Readonly<Record<RunFacts['stands']['as'], string>> = {
+const STATE_MESSAGES: Readonly<Record<RunEventFields['stands']['as'], string>> = {
   paused: 'is paused.',
   stale: 'is stale.',
   failed: 'failed.',
@@ -121,62 +136,71 @@ const STANDS: Readonly<Record<RunFacts['stands']['as'], string>> = {
   'rolled-back': 'is rolled back:',
 };
 
-const ENDED: Readonly<Record<RunFacts['ended']['as'], string>> = { succeeded: 'succeeded', accepted: 'is accepted' };
+const ENDED: Readonly<Record<RunEventFields['ended']['as'], string>> = {
+  succeeded: 'succeeded',
+  accepted: 'is accepted',
+};
 
-const ABORTED: Readonly<Record<RunFacts['aborted']['when'], string>> = {
+const ABORTED: Readonly<Record<RunEventFields['aborted']['when'], string>> = {
   'before-start': 'aborted it before it started.',
   'under-way': 'aborted it; what was done stays done.',
   'at-rest': 'aborted it.',
 };
 
-const COPY = "Lockstep's data was restored from a backup.";
+const RESTORED_NOTICE = "Lockstep's data was restored from a backup.";
 
-const RESTORED: Readonly<Record<RunFacts['restored']['was'], string>> = {
+const RESTORED: Readonly<Record<RunEventFields['restored']['was'], string>> = {
   'awaiting-approval': 'This plan may have been rejected or carried out since.',
   approved: 'This run may have been started or aborted since.',
   running: 'This run may have continued or ended since: check the members first.',
   paused: 'This run may have continued or ended since: check the members first.',
 };
 
-const WAYS: WordsFor<WayCode> = {
+const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
   decide: ({ run, canBeDone }) => {
-    const [retry, done, abort] = [lxd(`resume ${run} retry`), lxd(`resume ${run} done`), lxd(`abort ${run}`)];
-    if (canBeDone === null) return phrase`${retry}, or ${abort}`;
-    return canBeDone ? phrase`${retry}, ${done}, or ${abort}` : phrase`${retry} or ${abort}`;
+    const [retry, done, abort] = [
+      lxdCommand(`resume ${run} retry`),
+      lxdCommand(`resume ${run} done`),
+      lxdCommand(`abort ${run}`),
+    ];
+    if (canBeDone === null) return richText`${retry}, or ${abort}`;
+    return canBeDone ? richText`${retry}, ${done}, or ${abort}` : richText`${retry} or ${abort}`;
   },
-  'approve-again': ({ run }) => phrase`${lxd(`approve ${run}`)} or ${lxd(`abort ${run}`)}`,
-  'abort-and-plan': ({ run, cluster }) => phrase`${lxd(`abort ${run}`)}, then ${lxd(`status ${cluster}`)}`,
-  look: ({ cluster }) => lxd(`status ${cluster}`),
-  recover: ({ cluster }) => lxd(`recover ${cluster}`),
+  'approve-again': ({ run }) => richText`${lxdCommand(`approve ${run}`)} or ${lxdCommand(`abort ${run}`)}`,
+  'abort-and-plan': ({ run, cluster }) =>
+    richText`${lxdCommand(`abort ${run}`)}, then ${lxdCommand(`status ${cluster}`)}`,
+  look: ({ cluster }) => lxdCommand(`status ${cluster}`),
+  recover: ({ cluster }) => lxdCommand(`recover ${cluster}`),
   'way-text': ({ text }) => text,
 };
 
-const WORDS: WordsFor<SentenceCode> = {
+const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   about: ({ run }) => `${run}:`,
-  stands: ({ run, as }) => `${run} ${STANDS[as]}`,
+  stands: ({ run, as }) => `${run} ${STATE_MESSAGES[as]}`,
   ended: ({ run, as, seconds }) => `${run} ${ENDED[as]} after ${seconds} s.`,
   approved: ({ run, digest, glass }) =>
     glass === null
       ? `Approved ${run}, digest ${digest}.`
-      : `${BREAK_GLASS_MARK} approval of ${run}, digest ${digest}: ${glass}`,
+      : `${BREAK_GLASS_PREFIX} approval of ${run}, digest ${digest}: ${glass}`,
   reapproved: ({ run, digest, glass }) =>
     glass === null
       ? `Approved continuing ${run}, digest ${digest}.`
-      : `${BREAK_GLASS_MARK} approval to continue ${run}, digest ${digest}: ${glass}`,
+      : `${BREAK_GLASS_PREFIX} approval to continue ${run}, digest ${digest}: ${glass}`,
   refused: ({ run, act, reasons }) => {
     const what = act === 'vouch' ? `take what is open in ${run} as done` : `${act} ${run}`;
     return `Tried to ${what} and was refused: ${reasons.join(', ')}.`;
   },
-  'starts-soon': ({ run, at }) => `${run} starts at ${momentWords(at).slice(-6)}, within the hour.`,
+  'starts-soon': ({ run, at }) => `${run} starts at ${formatScheduledTime(at).slice(-6)}, within the hour.`,
   'abort-asked': ({ run }) => `Asked to abort ${run}.`,
   'ended-at-rest': ({ run, was }) => `${run} is aborted; it was ${was}.`,
-  rejected: ({ run, why }) => `Rejected ${run}${behindColon(why)}.`,
+  rejected: ({ run, why }) => `Rejected ${run}${formatReasonSuffix(why)}.`,
   expired: ({ run }) => `${run} expired: nobody approved it in time. Nothing was changed.`,
   'plan-refused': ({ reasons, strategy }) =>
     `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} was asked for and refused: ${reasons.join(', ')}.`,
   drafted: ({ run, strategy, digest }) => `Drafted ${run}: ${strategy}, digest ${digest}.`,
-  'approval-asked': ({ run, needs, why }) => `Asked for ${neededWords(needs)} of ${run}${behindColon(why)}.`,
-  'still-waits': ({ run, leftMs }) => `${run} still waits for approval, for ${describeDuration(leftMs)} more.`,
+  'approval-asked': ({ run, needs, why }) =>
+    `Asked for ${formatRequiredApprovals(needs)} of ${run}${formatReasonSuffix(why)}.`,
+  'still-waits': ({ run, leftMs }) => `${run} still waits for approval, for ${formatDuration(leftMs)} more.`,
   'lockstep-started': ({ version, run }) =>
     `Lockstep ${version} started${run === null ? '' : `; ${run.id} is ${run.state}`}.`,
   starts: ({ run, strategy, stages }) =>
@@ -189,12 +213,12 @@ const WORDS: WordsFor<SentenceCode> = {
     return `${by} resumed ${run}: ${verdict} for ${about}.`;
   },
   'step-sent': ({ id, member }) => `${id} on ${member}.`,
-  'step-settled': ({ id, member, note }) => `${id} on ${member}: ${stepWords(note)}`,
+  'step-settled': ({ id, member, note }) => `${id} on ${member}: ${formatStepNote(note)}`,
   'step-vouched': ({ id, member, by }) => `${id} on ${member}: taken as done by ${by}.`,
   'stage-done': ({ stage, of, title, members }) => `${stage} of ${of}, done: ${title} (${members.join(', ')}).`,
   'patch-again': () => 'The patch file is gone and the rows are unchanged: LXD rolled it back. Writing it again.',
   'wait-again': ({ members }) =>
-    `LXD on ${listOf(members)} may have failed before the rows were corrected. Waiting for it again.`,
+    `LXD on ${listTruncated(members)} may have failed before the rows were corrected. Waiting for it again.`,
   archived: ({ first, last, file, sha256 }) =>
     `Entries ${first} to ${last} stand in ${file} from now on, with the runs and incidents that they tell of. SHA-256 of that file: ${sha256}.`,
   pruned: ({ runs, left }) =>
@@ -203,9 +227,9 @@ const WORDS: WordsFor<SentenceCode> = {
       : `Backups of ended runs (${runs.join(', ')}) could not be removed on ${left.join(', ')}; the next run tries again.`,
 
   'digest-differs': () => 'What is stored is not what was approved: its digest differs.',
-  changed: ({ changed }) => changedWords(changed),
-  misfit: ({ misfit }) => misfitWords(misfit),
-  'not-resumed': ({ why }) => joined(['Not resumed.', ...why.map(sentenceOf)], ' '),
+  changed: ({ changed }) => formatPlanChange(changed),
+  misfit: ({ misfit }) => formatPlanMismatch(misfit),
+  'not-resumed': ({ why }) => joinRichText(['Not resumed.', ...why.map(formatEvent)], ' '),
   'needs-approval': () => 'It needs a new approval to continue.',
   'ready-to-resume': () => 'The run has a new approval and can be resumed.',
   'no-change-recorded': () => 'No change by this run is on record.',
@@ -215,9 +239,9 @@ const WORDS: WordsFor<SentenceCode> = {
     `${wasRunning ? 'Lockstep stopped working on it: ' : ''}${problem ?? 'Something in it went wrong; its log has the details.'}`,
   'approval-expired': () => 'Its approval expired while Lockstep was not running.',
   'start-missed': ({ at }) =>
-    `It was to start at ${momentWords(at)}, and Lockstep did not run then. It does not start late.`,
-  'approvals-lapsed': countWords,
-  'outside-window': ({ cluster, window }) => accessWords({ of: 'window', cluster, window }),
+    `It was to start at ${formatScheduledTime(at)}, and Lockstep did not run then. It does not start late.`,
+  'approvals-lapsed': formatValidApprovalCount,
+  'outside-window': ({ cluster, window }) => formatAccessDenied({ of: 'window', cluster, window }),
   'often-stopped': ({ times }) =>
     `Lockstep stopped ${times} times in the middle of it and does not take it up by itself again.`,
   'long-down': ({ until }) =>
@@ -225,17 +249,17 @@ const WORDS: WordsFor<SentenceCode> = {
   'unknown-traces': ({ id, member }) =>
     `${member} has the traces of ${id}, which was never sent as far as this data directory knows: it is an earlier copy.`,
   'earlier-copy': ({ problem }) => `This data directory may be an earlier copy. ${problem}`,
-  restored: ({ was }) => `${COPY} ${RESTORED[was]}`,
+  restored: ({ was }) => `${RESTORED_NOTICE} ${RESTORED[was]}`,
   progress: ({ done, ahead }) => {
-    const first = done.length === 0 ? 'No stage is done.' : `Done: ${quoted(done)}.`;
-    return ahead.length === 0 ? first : `${first} Not begun: ${quoted(ahead)}.`;
+    const first = done.length === 0 ? 'No stage is done.' : `Done: ${quoteTitles(done)}.`;
+    return ahead.length === 0 ? first : `${first} Not begun: ${quoteTitles(ahead)}.`;
   },
   // The step in words first; its id is what the table and the commands call it.
-  'step-open': (step) => `${stepEndWords(step, step.member)} (${step.id}): ${noteWords(step)}.`,
+  'step-open': (step) => `${formatStepOutcome(step, step.member)} (${step.id}): ${formatNote(step)}.`,
   'patch-spent': ({ run, cluster }) =>
-    phrase`The patch file is gone and the rows are still unchanged. This run writes it no more, so a retry only waits again. Use ${lxd(`abort ${run}`)} and then ${lxd(`recover ${cluster}`)} for a new plan.`,
+    richText`The patch file is gone and the rows are still unchanged. This run writes it no more, so a retry only waits again. Use ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)} for a new plan.`,
   'end-missed': () => 'Every step was done, and the end is not what was planned.',
-  unmet: ({ unmet }) => unmetWords(unmet),
+  unmet: ({ unmet }) => formatVerificationFailure(unmet),
   more: ({ count }) => `And ${count} more.`,
   aborted: ({ by, when }) => `${by ?? 'Somebody'} ${ABORTED[when]}`,
   'end-accepted': ({ by }) => `${by} accepted the end as it is; what the verification missed stands in the timeline.`,
@@ -244,10 +268,10 @@ const WORDS: WordsFor<SentenceCode> = {
 
   'held-by': ({ member, installation, run, by, until }) =>
     `${member} is held by the Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
-    `(asked for by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}: the file ${MARKER_PATH} there says so. ` +
+    `(asked for by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}: the file ${LOCK_FILE_PATH} there says so. ` +
     'Finish or abort that run, or wait until then; if that host is gone for good, "recover" with --take-over.',
   'no-marker': ({ member }) =>
-    `On ${member} something lies in the marker's place that is no marker. Find out who put it there, then: sudo rm ${MARKER_PATH}`,
+    `On ${member} something lies in the marker's place that is no marker. Find out who put it there, then: sudo rm ${LOCK_FILE_PATH}`,
   'not-marked': ({ member, why }) => `The marker of this run could not be placed on ${member} (${why}).`,
   silent: ({ member }) => `${member} did not answer.`,
   'marker-gone': ({ members }) =>
@@ -264,24 +288,26 @@ const WORDS: WordsFor<SentenceCode> = {
 
   'patch-gone': ({ run, member }) => `No patch file of ${run} is left on ${member}.`,
   'patch-unsure': ({ run, member, why }) =>
-    `Whether a patch file of ${run} is left on ${member} is not known (${stepWords(why)}); it expires by itself within 15 minutes.`,
+    `Whether a patch file of ${run} is left on ${member} is not known (${formatStepNote(why)}); it expires by itself within 15 minutes.`,
   'refreshes-held': ({ members, isSure }) =>
     isSure
       ? `Refreshes are still held by this run on ${members.join(', ')}: sudo snap refresh --unhold lxd releases them.`
       : `Whether refreshes are held by this run on ${members.join(', ')} is not known: snap list lxd says so, sudo snap refresh --unhold lxd releases them.`,
   'healing-left-off': ({ thresholdS }) =>
-    `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${healingByHand(thresholdS)} (a resumed run does so itself after its verification).`,
-  'upgrade-split': splitWords,
+    `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${buildHealingCommand(thresholdS)} (a resumed run does so itself after its verification).`,
+  'upgrade-split': formatPartialUpgrade,
   'settings-left': ({ cohort, branch }) =>
     [
       ...(cohort.length === 0
         ? []
         : [
-            `Lockstep restores the cohort on ${listOf(cohort)} once LXD is up there; by hand: sudo snap switch lxd --cohort=+`,
+            `Lockstep restores the cohort on ${listTruncated(cohort)} once LXD is up there; by hand: sudo snap switch lxd --cohort=+`,
           ]),
       ...(branch.length === 0
         ? []
-        : [`The channel's branch could not be read on ${listOf(branch)}, so only its track and risk were restored.`]),
+        : [
+            `The channel's branch could not be read on ${listTruncated(branch)}, so only its track and risk were restored.`,
+          ]),
     ].join(' '),
   'store-closed': ({ members }) =>
     `The snap store stays closed on ${members.join(', ')} for 30 min, so that LXD does not refresh itself there.`,
@@ -289,11 +315,11 @@ const WORDS: WordsFor<SentenceCode> = {
     `What the upgrade had prepared could not be put back on ${members.join(', ')}. The store opens there by itself within half an hour; at once with: sudo snap unset system store.access`,
 
   'only-file-gone': () => 'The patch file is gone from every member; nothing else was changed.',
-  verified: verifiedWords,
+  verified: formatVerified,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold is ${thresholdS} s again.`,
-  'instances-started': ({ started }) => startedWords(started),
+  'instances-started': ({ started }) => formatAutoStarted(started),
   'not-in-step': ({ title, next, command }) =>
-    phrase`The cluster is not in step yet: ${title}. ${command === undefined ? next : phrase`${next}: ${lxd(commandWords(command))}`}.`,
+    richText`The cluster is not in step yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
   vouched: ({ by, steps }) =>
     `Done on the word of ${by}, not seen by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
   found: ({ findings, more }) => {
@@ -303,36 +329,43 @@ const WORDS: WordsFor<SentenceCode> = {
   },
 
   'draft-again': ({ cluster, strategy }) =>
-    phrase`Draft it again: ${lxd(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
+    richText`Draft it again: ${lxdCommand(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
   reason: ({ text }) => text,
   text: ({ text }) => text,
 };
 
-function splitWords({ cluster, have, lack, revision, to, hasEnded }: RunFacts['upgrade-split']): Phrase {
+function formatPartialUpgrade({
+  cluster,
+  have,
+  lack,
+  revision,
+  to,
+  hasEnded,
+}: RunEventFields['upgrade-split']): RichText {
   const split = `The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}.`;
-  const back = lxd(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
+  const back = lxdCommand(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
   const limit = 'Decide within half an hour: then LXD may refresh itself.';
   return hasEnded === true
-    ? phrase`${split} Within 30 min, finish with ${lxd(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`)} or roll back with ${back}, or LXD may refresh itself.`
-    : phrase`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
+    ? richText`${split} Within 30 min, finish with ${lxdCommand(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`)} or roll back with ${back}, or LXD may refresh itself.`
+    : richText`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
 }
 
-function neededWords(needs: number | 'glass'): string {
+function formatRequiredApprovals(needs: number | 'glass'): string {
   if (needs === 'glass') return 'a break-glass approval';
   return needs === 1 ? 'the approval' : `${needs} approvals`;
 }
 
 /** What a person gave as a reason. */
-function behindColon(why: string | null): string {
+function formatReasonSuffix(why: string | null): string {
   return why === null ? '' : `: ${why}`;
 }
 
-function quoted(titles: readonly string[]): string {
+function quoteTitles(titles: readonly string[]): string {
   return titles.map((title) => `"${title}"`).join(', ');
 }
 
 /** A run that corrects some rows leaves the others' question open. */
-function verifiedWords({ ready, all, without, holdsRefreshes }: RunFacts['verified']): string {
+function formatVerified({ ready, all, without, holdsRefreshes }: RunEventFields['verified']): string {
   const rest = `and nothing of this run is left${holdsRefreshes ? ' but its hold' : ''}.`;
   if (without !== null) {
     return `${ready} of ${all} members are ready and in step without ${without}; their heartbeats have advanced since, ${rest}`;

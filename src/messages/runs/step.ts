@@ -1,18 +1,18 @@
 /** What became of a step, in one line. */
-import type { StepSays } from '../../domain/message-params/step.ts';
-import { laterWords } from '../later.ts';
-import { reasonInWords } from './reasons.ts';
+import type { StepNote } from '../../domain/message-params/step.ts';
+import { formatUnknownCode } from '../later.ts';
+import { explainStepReason } from './reasons.ts';
 
-export function stepWords(says: StepSays): string {
-  switch (says.code) {
+export function formatStepNote(note: StepNote): string {
+  switch (note.code) {
     case 'answer':
-      return answerWords(says);
+      return formatAnswerInFull(note);
     case 'exit':
-      return `exit code ${says.exit}`;
+      return `exit code ${note.exit}`;
     case 'cut-off':
       return 'cut off by its time limit';
     case 'signal':
-      return `the command was ended by ${says.signal}`;
+      return `the command was ended by ${note.signal}`;
     case 'no-answer':
       return 'no answer in time';
     case 'connection-lost':
@@ -24,33 +24,33 @@ export function stepWords(says: StepSays): string {
     case 'sudo-refused':
       return 'sudo refuses the login user';
     case 'host-key':
-      return `the host key is ${says.reason}`;
+      return `the host key is ${note.reason}`;
     case 'not-sent':
-      return `${stepWords(says.why)}; nothing was sent`;
+      return `${formatStepNote(note.why)}; nothing was sent`;
     case 'look':
-      return says.found;
+      return note.found;
     case 'look-exit':
-      return `the look ended with exit code ${says.exit}`;
+      return `the look ended with exit code ${note.exit}`;
     case 'unseen':
       return 'not looked';
     case 'looked':
-      return `Looked: ${stepWords(says.look)}`;
+      return `Looked: ${formatStepNote(note.look)}`;
     case 'looked-in-vain':
-      return `A look did not tell: ${stepWords(says.look)}`;
+      return `A look did not tell: ${formatStepNote(note.look)}`;
     case 'attempts':
-      return `not done after ${says.attempts} attempts`;
+      return `not done after ${note.attempts} attempts`;
     case 'word':
-      return `taken as done by ${says.by}`;
+      return `taken as done by ${note.by}`;
     case 'text':
-      return says.text;
+      return note.text;
     default:
-      return laterWords(says);
+      return formatUnknownCode(note);
   }
 }
 
 /** `the disk may be full (reason=write)`: words for people, and the text's own for whoever looks into it. */
-function answerWords({ status, values }: Extract<StepSays, { readonly code: 'answer' }>): string {
+function formatAnswerInFull({ status, values }: Extract<StepNote, { readonly code: 'answer' }>): string {
   const details = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  const words = reasonInWords(values['reason'] ?? '');
-  return words === null ? [status, ...details].join(' ') : `${words} (${details.join(' ')})`;
+  const explanation = explainStepReason(values['reason'] ?? '');
+  return explanation === null ? [status, ...details].join(' ') : `${explanation} (${details.join(' ')})`;
 }

@@ -2,17 +2,17 @@
 
 const PERMISSIONS = '"OAuth & Permissions" of the app';
 
-export const REINSTALL =
+export const REINSTALL_HINT =
   '"Install App" in the app’s settings, install it again, put the new bot token into SLACK_BOT_TOKEN, and restart Lockstep.';
 
-export const SLACK_REFUSALS = {
-  pause: (code: string) => `Slack asks for a pause (${code}); it is tried again.`,
-  notThisTime: (code: string) => `Slack could not do it this time (${code}); it is tried again.`,
-  moving: () => 'Slack is moving the workspace or the channel; it is tried again until that is done.',
+export const SLACK_API_ERRORS = {
+  rateLimited: (code: string) => `Slack asks for a pause (${code}); it is tried again.`,
+  temporaryError: (code: string) => `Slack could not do it this time (${code}); it is tried again.`,
+  migrating: () => 'Slack is moving the workspace or the channel; it is tried again until that is done.',
   badToken: () =>
     `Slack refuses the bot token: copy a fresh one from ${PERMISSIONS} into SLACK_BOT_TOKEN, and restart Lockstep.`,
-  revoked: () => `The app was taken out of the workspace, or its token revoked: ${REINSTALL}`,
-  otherToken: () =>
+  revoked: () => `The app was taken out of the workspace, or its token revoked: ${REINSTALL_HINT}`,
+  wrongTokenType: () =>
     `That is another kind of token: SLACK_BOT_TOKEN takes the one that begins with xoxb-, from ${PERMISSIONS}.`,
   noScope: () =>
     `The app lacks a scope: compare ${PERMISSIONS} with deploy/slack-manifest.yaml, and reinstall the app.`,
@@ -29,29 +29,29 @@ export const SLACK_REFUSALS = {
     'Only some people may post in the channel: ask an admin to let the app post there ("Posting permissions" of the channel), or name another one in clusters.yaml.',
   repliesOnly: () =>
     'The channel takes replies alone, no new messages: ask an admin to change its "Posting permissions", or name another one in clusters.yaml.',
-  personAbsent: () => 'The person is not in that channel.',
+  userNotInChannel: () => 'The person is not in that channel.',
   messagesTabOff: () => 'Direct messages to the app are off: "App Home", turn on the Messages Tab.',
-  personHidden: () => 'That person can’t be written to: the account is disabled, or not visible to the app.',
+  userUnavailable: () => 'That person can’t be written to: the account is disabled, or not visible to the app.',
   noThreads: () => 'The channel takes no replies in threads.',
   threadLocked: () => 'The thread is locked: an admin can unlock it.',
-  rootDeleted: () => 'The message that the thread belongs to was deleted.',
+  parentDeleted: () => 'The message that the thread belongs to was deleted.',
   noReplies: () => 'This message takes no replies.',
   deleted: () => 'The message was deleted.',
-  notOurs: () => 'The message belongs to somebody else, or can no longer be changed.',
+  notEditable: () => 'The message belongs to somebody else, or can no longer be changed.',
   tooOldToEdit: () => 'The workspace does not allow messages to be changed any more after that time.',
-  badForm: (code: string) => `Slack refuses the card’s form. ${ownError(code)}`,
-  tooLong: (code: string) => `Slack finds the card too long. ${ownError(code)}`,
-  notUnderstood: (code: string) => `Slack does not understand what Lockstep asks for. ${ownError(code)}`,
+  invalidFormat: (code: string) => `Slack refuses the card’s form. ${formatBugNotice(code)}`,
+  tooLong: (code: string) => `Slack finds the card too long. ${formatBugNotice(code)}`,
+  invalidRequest: (code: string) => `Slack does not understand what Lockstep asks for. ${formatBugNotice(code)}`,
   filesRefused: () => 'The workspace takes no such files: ask an admin about its rules for uploads.',
   fileTooLarge: () => 'The file is larger than the workspace allows.',
-  noRoom: () => 'The workspace has no room for files any more: delete some, or take a larger plan.',
+  storageFull: () => 'The workspace has no room for files any more: delete some, or take a larger plan.',
   fileDeleted: () => 'The file was deleted in Slack before it was shown.',
   noGroup: () => 'Slack has no user group with that id: correct slack:group:… in clusters.yaml.',
   paidPlan: () => 'User groups need a paid plan of Slack: name people (slack:U…) in clusters.yaml.',
   homeTabOff: () => 'The page of the app is off: "App Home", turn on the Home Tab.',
-  formTooLate: () => 'The form came too late: Slack opens it only within 3 s.',
+  dialogExpired: () => 'The form came too late: Slack opens it only within 3 s.',
 } as const;
 
-function ownError(code: string): string {
+function formatBugNotice(code: string): string {
   return `This is an error of Lockstep (${code}): look for a newer version, and see its log.`;
 }

@@ -5,7 +5,7 @@ const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-const STEPS = [
+const TICK_INTERVALS = [
   ...[1, 2, 5, 10, 15, 30].map((n) => n * SECOND),
   ...[1, 2, 5, 10, 15, 30].map((n) => n * MINUTE),
   ...[1, 2, 3, 6, 12].map((n) => n * HOUR),
@@ -20,26 +20,27 @@ export interface Tick {
   readonly date: string | null;
 }
 
-export function ticksOf({ from, to }: TimeRange, most: number): readonly Tick[] {
-  const step = STEPS.find((each) => (to - from) / each <= most) ?? Math.ceil((to - from) / most / DAY) * DAY;
+export function computeTicks({ from, to }: TimeRange, maxTicks: number): readonly Tick[] {
+  const step =
+    TICK_INTERVALS.find((each) => (to - from) / each <= maxTicks) ?? Math.ceil((to - from) / maxTicks / DAY) * DAY;
   const ticks: Tick[] = [];
   let day: string | null = null;
   for (let at = Math.ceil(from / step) * step; at <= to; at += step) {
-    const date = dateOf(at);
-    const label = step >= DAY ? date : timeOf(at, step);
+    const date = formatTickDate(at);
+    const label = step >= DAY ? date : formatTickTime(at, step);
     ticks.push({ at, label, date: step < DAY && date !== day ? date : null });
     day = date;
   }
   return ticks;
 }
 
-function timeOf(at: number, step: number): string {
+function formatTickTime(at: number, step: number): string {
   return new Date(at).toISOString().slice(11, step < MINUTE ? 19 : 16);
 }
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-function dateOf(at: number): string {
+function formatTickDate(at: number): string {
   const time = new Date(at);
   return `${time.getUTCDate()} ${MONTHS[time.getUTCMonth()] ?? ''} ${time.getUTCFullYear()}`;
 }

@@ -6,18 +6,18 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { groupOf, entryText } from '../../messages/report/phrases.ts';
-import { drawn, type Place, type Shape } from './shapes.ts';
+import { getKindGroup, formatReportEntryText } from '../../messages/report/phrases.ts';
+import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
 import { isoTime } from '../../messages/cards/values.ts';
-import { PICTURE } from '../../messages/report/page.ts';
+import { CHART_MESSAGES } from '../../messages/report/page.ts';
 
-export type Row = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
+export type ChartRow = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
 
 /** `hasLane`: its member has one. */
-export function rowOf(entry: TimelineEntry, hasLane: boolean): Row {
+export function getChartRow(entry: TimelineEntry, hasLane: boolean): ChartRow {
   // At the moment of a finding that it is about, whose own sign it would hide.
   if (entry.kind === 'watch-said') return 'note';
-  const group = groupOf(entry.kind);
+  const group = getKindGroup(entry.kind);
   switch (group) {
     case 'incident':
     case 'finding':
@@ -36,19 +36,19 @@ export function rowOf(entry: TimelineEntry, hasLane: boolean): Row {
   }
 }
 
-interface Sign {
+interface MarkSymbol {
   readonly shape: Shape;
   /** What the legend says of it; null where the lane, or a word beside it, says it already. Kinds of one shape share their words. */
   readonly words: string | null;
 }
 
-const BROUGHT_TO_AN_END: Sign = { shape: 'cross', words: PICTURE.ended() };
-const GOOD: Sign = { shape: 'check', words: 'approved, verified' };
-const FLAG: Sign = { shape: 'flag', words: 'incident' };
-const STEP: Sign = { shape: 'tick', words: 'step' };
-const GOES: Sign = { shape: 'play', words: PICTURE.started() };
+const FAILURE: MarkSymbol = { shape: 'cross', words: CHART_MESSAGES.ended() };
+const SUCCESS: MarkSymbol = { shape: 'check', words: 'approved, verified' };
+const FLAG: MarkSymbol = { shape: 'flag', words: 'incident' };
+const STEP: MarkSymbol = { shape: 'tick', words: 'step' };
+const START: MarkSymbol = { shape: 'play', words: CHART_MESSAGES.started() };
 
-const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
+const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
   'incident-opened': FLAG,
   'incident-acknowledged': FLAG,
   'incident-mitigated': FLAG,
@@ -58,26 +58,26 @@ const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
   'incident-worsened': FLAG,
   'finding-appeared': { shape: 'up', words: 'finding appeared' },
   'finding-cleared': { shape: 'down', words: 'finding gone' },
-  'watch-said': { shape: 'eye', words: PICTURE.watchSpoke() },
-  'not-seen': { shape: 'gap', words: PICTURE.notSeen() },
+  'watch-said': { shape: 'eye', words: CHART_MESSAGES.monitoringAlert() },
+  'not-seen': { shape: 'gap', words: CHART_MESSAGES.monitoringGap() },
   'status-read': { shape: 'dot', words: 'somebody looked' },
   'lockstep-started': { shape: 'power', words: 'Lockstep started' },
   'plan-drafted': { shape: 'ring', words: 'plan drafted' },
-  'run-started': GOES,
-  'run-resumed': GOES,
+  'run-started': START,
+  'run-resumed': START,
   'run-paused': { shape: 'pause', words: 'paused' },
   'run-ended': { shape: 'stop', words: 'run ended' },
   'approval-asked': { shape: 'diamond', words: 'approval asked' },
-  'approval-given': GOOD,
-  verified: GOOD,
-  'approval-refused': BROUGHT_TO_AN_END,
-  rejected: BROUGHT_TO_AN_END,
-  expired: BROUGHT_TO_AN_END,
-  'run-stale': BROUGHT_TO_AN_END,
-  'verify-failed': BROUGHT_TO_AN_END,
-  'abort-asked': BROUGHT_TO_AN_END,
-  'plan-refused': BROUGHT_TO_AN_END,
-  'step-failed': BROUGHT_TO_AN_END,
+  'approval-given': SUCCESS,
+  verified: SUCCESS,
+  'approval-refused': FAILURE,
+  rejected: FAILURE,
+  expired: FAILURE,
+  'run-stale': FAILURE,
+  'verify-failed': FAILURE,
+  'abort-asked': FAILURE,
+  'plan-refused': FAILURE,
+  'step-failed': FAILURE,
   'step-unknown': { shape: 'query', words: 'outcome unknown' },
   note: { shape: 'bubble', words: 'note' },
   'revision-changed': { shape: 'arrow', words: 'another revision' },
@@ -87,39 +87,41 @@ const SIGNS: Readonly<Record<TimelineKind, Sign>> = {
 };
 
 /** A kind that another version wrote is a tick without words. */
-function signOf(kind: TimelineKind): Sign {
-  const signs: Readonly<Partial<Record<string, Sign>>> = SIGNS;
-  return signs[kind] ?? { shape: 'tick', words: null };
+function getSymbol(kind: TimelineKind): MarkSymbol {
+  const symbols: Readonly<Partial<Record<string, MarkSymbol>>> = SYMBOLS;
+  return symbols[kind] ?? { shape: 'tick', words: null };
 }
 
-export function shapeOf(kind: TimelineKind): Shape {
-  return signOf(kind).shape;
+export function getShape(kind: TimelineKind): Shape {
+  return getSymbol(kind).shape;
 }
 
 /** Each sign that occurs, once, in the order of the table. */
-export function signsOf(kinds: ReadonlySet<string>): readonly { readonly shape: Shape; readonly words: string }[] {
+export function listLegendSymbols(
+  kinds: ReadonlySet<string>,
+): readonly { readonly shape: Shape; readonly words: string }[] {
   const found = new Map<Shape, string>();
-  for (const [kind, { shape, words }] of Object.entries(SIGNS)) {
+  for (const [kind, { shape, words }] of Object.entries(SYMBOLS)) {
     if (words !== null && kinds.has(kind)) found.set(shape, words);
   }
   return [...found].map(([shape, words]) => ({ shape, words }));
 }
 
-export function markOf({ entry }: OrderedEntry, place: Place): string {
-  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${entryText(entry)}`;
-  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${drawn(shapeOf(entry.kind), place)}</g>`;
+export function renderMark({ entry }: OrderedEntry, place: MarkPosition): string {
+  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${formatReportEntryText(entry)}`;
+  return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(getShape(entry.kind), place)}</g>`;
 }
 
 /** For pixels: no words, and what would lie on the same pixels once. */
-export function bareMarks(
-  marks: readonly { readonly entry: TimelineEntry; readonly place: Place }[],
+export function renderRasterMarks(
+  marks: readonly { readonly entry: TimelineEntry; readonly place: MarkPosition }[],
 ): readonly string[] {
-  const known = new Set<string>();
+  const drawnKeys = new Set<string>();
   return marks.flatMap(({ entry, place }) => {
-    const shape = shapeOf(entry.kind);
+    const shape = getShape(entry.kind);
     const key = `${shape} ${Math.round(place.x)} ${place.y}`;
-    if (known.has(key)) return [];
-    known.add(key);
-    return [drawn(shape, place)];
+    if (drawnKeys.has(key)) return [];
+    drawnKeys.add(key);
+    return [renderShape(shape, place)];
   });
 }

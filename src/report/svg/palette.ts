@@ -7,7 +7,7 @@ import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.
 /** `auto` follows the reader's setting; for a browser alone. */
 export type Theme = 'light' | 'dark' | 'auto';
 
-interface StateColours {
+interface StateColors {
   readonly fill: string;
   /** Of words on it. */
   readonly ink: string;
@@ -29,7 +29,7 @@ interface Palette {
   readonly person: string;
   readonly run: string;
   readonly runInk: string;
-  readonly states: Readonly<Record<MemberState, StateColours>>;
+  readonly states: Readonly<Record<MemberState, StateColors>>;
 }
 
 const LIGHT: Palette = {
@@ -82,24 +82,24 @@ const DARK: Palette = {
   },
 };
 
-export function styleSheet(theme: Theme): string {
+export function buildStyleSheet(theme: Theme): string {
   const font = `.lt text{font-family:'DejaVu Sans',Verdana,sans-serif;font-size:12px}.lt .lt-strong{font-weight:bold}.lt .lt-small{font-size:11px}.lt .lt-head{font-size:18px;font-weight:bold}`;
-  if (theme !== 'auto') return font + rules(theme === 'dark' ? DARK : LIGHT);
-  return `${font}${rules(LIGHT)}@media (prefers-color-scheme:dark){${rules(DARK)}}@media print{${rules(LIGHT)}}`;
+  if (theme !== 'auto') return font + buildRules(theme === 'dark' ? DARK : LIGHT);
+  return `${font}${buildRules(LIGHT)}@media (prefers-color-scheme:dark){${buildRules(DARK)}}@media print{${buildRules(LIGHT)}}`;
 }
 
-function rules(palette: Palette): string {
+function buildRules(palette: Palette): string {
   const { page, ink, faint, grid, lane, some, whole, wholeInk, good, bad, person, run, runInk, states } = palette;
   const fills = { page, ink, faint, lane, some, whole, good, bad, person, run };
   const strokes = { grid, ink, faint, good, bad, person, page };
   return [
-    ...Object.entries(fills).map(([name, colour]) => `.lt .lt-${name}{fill:${colour}}`),
-    ...Object.entries(strokes).map(([name, colour]) => `.lt .lt-s-${name}{stroke:${colour};fill:none}`),
+    ...Object.entries(fills).map(([name, color]) => `.lt .lt-${name}{fill:${color}}`),
+    ...Object.entries(strokes).map(([name, color]) => `.lt .lt-s-${name}{stroke:${color};fill:none}`),
     `.lt .lt-eye{fill:${page};stroke:${ink}}`,
     `.lt .lt-whole-ink{fill:${wholeInk}}.lt .lt-run-ink{fill:${runInk}}`,
     ...MEMBER_STATES.map((state) => {
-      const colours = states[state];
-      return `.lt .lt-${state}{fill:${colours.fill}}.lt .lt-i-${state}{fill:${colours.ink}}.lt .lt-l-${state}{stroke:${colours.line};fill:none}.lt .lt-g-${state}{stop-color:${colours.fill}}`;
+      const colors = states[state];
+      return `.lt .lt-${state}{fill:${colors.fill}}.lt .lt-i-${state}{fill:${colors.ink}}.lt .lt-l-${state}{stroke:${colors.line};fill:none}.lt .lt-g-${state}{stop-color:${colors.fill}}`;
     }),
   ].join('');
 }

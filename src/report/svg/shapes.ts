@@ -22,7 +22,7 @@ export type Shape =
   | 'query'
   | 'edge';
 
-export interface Place {
+export interface MarkPosition {
   readonly x: number;
   /** Middle of the row. */
   readonly y: number;
@@ -32,7 +32,7 @@ export interface Place {
 }
 
 /** One shape, its middle at the place. */
-export function drawn(shape: Shape, { x, y: middle, height, isLane = false }: Place): string {
+export function renderShape(shape: Shape, { x, y: middle, height, isLane = false }: MarkPosition): string {
   const y = isLane && shape !== 'tick' && shape !== 'edge' ? middle - height / 2 + 2 : middle;
   const at = (path: string, kind: string, width = 1.6): string =>
     `<path transform="translate(${x} ${y})" d="${path}" class="${kind}" stroke-width="${width}"/>`;

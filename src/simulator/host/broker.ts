@@ -1,51 +1,52 @@
 /**
- * Hears the stand-ins of one member and answers them. Owns the named pipe and the files of the talk; what an answer says is in
- * `tools/`. A reply that is not there yet is asked for again with every step of the simulation, until its caller is gone.
+ * Receives the requests of one member's fake tools and sends the responses. This file manages the named pipe and the
+ * request files, and `../tools/` computes the responses. A pending response is polled on every simulation tick until it
+ * is ready or its caller has exited.
  */
 import { closeSync, constants, existsSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { shellQuote } from './shell-quote.ts';
-import type { Answer, Call, Reply } from '../tools/answer.ts';
+import type { ToolResult, ToolCall, ToolReply } from '../tools/answer.ts';
 import { readText, requireHostTool } from './files.ts';
 
 export interface Broker {
-  /** Looks again at what is still unanswered. */
+  /** Polls the requests that are still pending. */
   poll(): void;
-  /** How many callers hang. */
+  /** Returns the number of callers that are waiting for a response. */
   waiting(): number;
   close(): void;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly id: string;
-  readonly reply: Reply;
+  readonly reply: ToolReply;
 }
 
 export interface BrokerOptions {
-  readonly talk: string;
-  readonly handle: (call: Call) => Reply;
+  readonly ipcDir: string;
+  readonly handle: (call: ToolCall) => ToolReply;
 }
 
 export function openBroker(options: BrokerOptions): Broker {
-  const { talk } = options;
-  const pipe = join(talk, 'ctl');
-  rmSync(join(talk, 'q'), { recursive: true, force: true });
-  mkdirSync(join(talk, 'q'), { recursive: true, mode: 0o700 });
+  const { ipcDir } = options;
+  const pipe = join(ipcDir, 'ctl');
+  rmSync(join(ipcDir, 'q'), { recursive: true, force: true });
+  mkdirSync(join(ipcDir, 'q'), { recursive: true, mode: 0o700 });
   rmSync(pipe, { force: true });
   execFileSync(requireHostTool('mkfifo'), ['-m', '600', pipe]);
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
   const socket = new Socket({ fd, readable: true, writable: false });
-  let waiting: Waiting[] = [];
+  let waiting: PendingRequest[] = [];
   let rest = '';
 
-  function answer(id: string, said: Answer): void {
-    const base = join(talk, 'q', id);
+  function sendResult(id: string, result: ToolResult): void {
+    const base = join(ipcDir, 'q', id);
     const lines = [
-      said.out === '' ? '' : `printf %s ${shellQuote(said.out)}\n`,
-      said.err === '' ? '' : `printf %s ${shellQuote(said.err)} >&2\n`,
-      `exit ${String(said.code)}\n`,
+      result.out === '' ? '' : `printf %s ${shellQuote(result.out)}\n`,
+      result.err === '' ? '' : `printf %s ${shellQuote(result.err)} >&2\n`,
+      `exit ${String(result.code)}\n`,
     ];
     writeFileSync(`${base}.o`, lines.join(''));
     try {
@@ -55,25 +56,25 @@ export function openBroker(options: BrokerOptions): Broker {
     } catch {
       rmSync(`${base}.o`, { force: true });
     }
-    for (const end of ['a', 'in', 'r']) rmSync(`${base}.${end}`, { force: true });
+    for (const suffix of ['a', 'in', 'r']) rmSync(`${base}.${suffix}`, { force: true });
   }
 
-  function settle(one: Waiting): boolean {
-    if (!existsSync(`/proc/${one.id}`)) return true;
-    const said = typeof one.reply === 'function' ? one.reply() : one.reply;
-    if (said === null) return false;
-    answer(one.id, said);
+  function trySettle(request: PendingRequest): boolean {
+    if (!existsSync(`/proc/${request.id}`)) return true;
+    const result = typeof request.reply === 'function' ? request.reply() : request.reply;
+    if (result === null) return false;
+    sendResult(request.id, result);
     return true;
   }
 
   function poll(): void {
-    waiting = waiting.filter((one) => !settle(one));
+    waiting = waiting.filter((request) => !trySettle(request));
   }
 
-  function take(id: string): void {
-    const base = join(talk, 'q', id);
-    const words = (readText(`${base}.a`) ?? '').split('\0');
-    const [tool = '', root = '', ...argv] = words.slice(0, -1);
+  function acceptRequest(id: string): void {
+    const base = join(ipcDir, 'q', id);
+    const fields = (readText(`${base}.a`) ?? '').split('\0');
+    const [tool = '', root = '', ...argv] = fields.slice(0, -1);
     rmSync(`${base}.o`, { force: true });
     const reply = options.handle({ tool, argv, stdin: readText(`${base}.in`) ?? '', root: root === '1' });
     waiting.push({ id, reply });
@@ -83,7 +84,7 @@ export function openBroker(options: BrokerOptions): Broker {
   socket.setEncoding('utf8').on('data', (text: string) => {
     const lines = (rest + text).split('\n');
     rest = lines.pop() ?? '';
-    for (const id of lines) if (/^\d+$/.test(id)) take(id);
+    for (const id of lines) if (/^\d+$/.test(id)) acceptRequest(id);
   });
   socket.on('error', () => undefined);
   return { poll, waiting: () => waiting.length, close: () => socket.destroy() };

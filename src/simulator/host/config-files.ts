@@ -1,61 +1,74 @@
 /**
- * What Lockstep needs to reach a rehearsal: client key, host keys, known_hosts and clusters.yaml, all below the rehearsal's own
- * directory. Keys are made once and kept, so that a restart is the same cluster.
+ * Writes the files that Lockstep needs to connect to the simulator, all in the simulator's directory: the client key,
+ * the host keys, known_hosts and clusters.yaml. Keys are generated once and reused, so the cluster keeps its identity
+ * across restarts.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { writeAtomic } from './files.ts';
-import type { Layout } from './layout.ts';
+import type { SimulatorLayout } from './layout.ts';
 
-export interface Place {
+export interface MemberEndpoint {
   readonly name: string;
   readonly host: string;
   readonly port: number;
 }
 
 interface KeyPair {
-  /** OpenSSH private key. */
+  /** The private key in OpenSSH format. */
   readonly private: string;
-  /** `ssh-ed25519 AAAA…`. */
+  /** The public key, as `ssh-ed25519 AAAA…`. */
   readonly public: string;
 }
 
-/** About one in 250 keys that ssh2 1.17 makes it calls malformed itself, so each is tried. */
-function makeKeyPair(): KeyPair {
+/** ssh2 1.17 cannot parse about 1 in 250 of the keys that it generates, so this function retries until a key parses. */
+function generateKeyPair(): KeyPair {
   for (;;) {
-    const made = ssh2.utils.generateKeyPairSync('ed25519', { comment: 'rehearsal' });
-    if (!(ssh2.utils.parseKey(made.private) instanceof Error)) return made;
+    const keyPair = ssh2.utils.generateKeyPairSync('ed25519', { comment: 'rehearsal' });
+    if (!(ssh2.utils.parseKey(keyPair.private) instanceof Error)) return keyPair;
   }
 }
 
-export function ensureKey(layout: Layout, name: string): KeyPair {
+export function ensureKey(layout: SimulatorLayout, name: string): KeyPair {
   mkdirSync(layout.keys, { recursive: true, mode: 0o700 });
   const path = join(layout.keys, name);
   if (!existsSync(path)) {
-    const made = makeKeyPair();
-    writeFileSync(`${path}.pub`, `${made.public}\n`);
-    writeFileSync(path, made.private, { mode: 0o600 });
+    const keyPair = generateKeyPair();
+    writeFileSync(`${path}.pub`, `${keyPair.public}\n`);
+    writeFileSync(path, keyPair.private, { mode: 0o600 });
   }
   return { private: readFileSync(path, 'utf8'), public: readFileSync(`${path}.pub`, 'utf8').trim() };
 }
 
-/** `changed`: members whose known key is another than the one that they show. */
-export function writeKnownHosts(layout: Layout, places: readonly Place[], changed: ReadonlySet<string>): void {
-  const lines = places.map((place) => {
-    const key = ensureKey(layout, changed.has(place.name) ? `${place.name}-before` : place.name);
+/** `changed` names the members whose known_hosts entry should differ from the key that they present. */
+export function writeKnownHosts(
+  layout: SimulatorLayout,
+  endpoints: readonly MemberEndpoint[],
+  changed: ReadonlySet<string>,
+): void {
+  const lines = endpoints.map((endpoint) => {
+    const key = ensureKey(layout, changed.has(endpoint.name) ? `${endpoint.name}-before` : endpoint.name);
     const [type = '', blob = ''] = key.public.split(' ');
-    return `[${place.host}]:${String(place.port)} ${type} ${blob}\n`;
+    return `[${endpoint.host}]:${String(endpoint.port)} ${type} ${blob}\n`;
   });
   writeAtomic(layout.knownHosts, lines.join(''), 0o644);
 }
 
-/** The OS user may operate too, so that a newcomer can try; nobody may approve what they asked for; carol may break the glass. */
-export function writeClusters(layout: Layout, cluster: string, places: readonly Place[], description: string): void {
+/**
+ * Writes clusters.yaml. The current OS user is an operator too, so that a new user can try the commands. Requesters
+ * cannot approve their own plans, and carol has break-glass access.
+ */
+export function writeClustersConfig(
+  layout: SimulatorLayout,
+  cluster: string,
+  endpoints: readonly MemberEndpoint[],
+  description: string,
+): void {
   const user = userInfo().username;
-  const own = /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(user) && user !== 'alice' ? [`console:${user}`] : [];
-  const members = places.map(
+  const currentUser = /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(user) && user !== 'alice' ? [`console:${user}`] : [];
+  const members = endpoints.map(
     ({ name, host, port }) => `      - {name: ${name}, host: ${host}, port: ${String(port)}}\n`,
   );
   const text = `# Written by the rehearsal; members are simulated and listen on this machine alone.
@@ -71,7 +84,7 @@ ${members.join('')}    ssh:
       timeout: 3s
     roles:
       viewers: ["*"]
-      operators: [${['console:alice', ...own].join(', ')}]
+      operators: [${['console:alice', ...currentUser].join(', ')}]
       approvers: [console:bob]
     approvals: {breakGlass: [console:carol]}
 `;

@@ -1,6 +1,7 @@
 /**
- * A member's files as real files below its root, where its scripts find them. Owns paths and atomic writes; a snap revision is
- * unpacked from a store that all members share, so that a binary is one file with one inode.
+ * Stores a simulated member's files as real files under its root directory, where its scripts find them. Writes are
+ * atomic. Snap revisions are hard-linked from a directory that all members share, so each binary is one file with one
+ * inode.
  */
 import {
   appendFileSync,
@@ -14,12 +15,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Build, MemberState } from '../model/types.ts';
+import type { Build, SimulatedMember } from '../model/types.ts';
 import type { MemberDisk } from '../model/world.ts';
 import { readText, writeAtomic } from './files.ts';
-import type { Layout } from './layout.ts';
+import type { SimulatorLayout } from './layout.ts';
 
-/** The branch that the harmless stop of a not-ready member needs; a probe looks for its word. */
+/**
+ * A stub of the snap's stop script with only the `crashed` branch, which is required to stop a member that is not ready
+ * without harming its instances. The probe searches the script for that word.
+ */
 const DAEMON_STOP = `#!/bin/sh
 # Stops LXD: what the snap's own script does is played by the rehearsal, this text stands for it.
 if [ "$(cat /var/snap/lxd/common/state)" = "crashed" ]; then
@@ -28,7 +32,7 @@ if [ "$(cat /var/snap/lxd/common/state)" = "crashed" ]; then
 fi
 `;
 
-/** Binaries moved from bin to sbin in the snaps of 5.21.3 and 6.2. */
+/** The lxd binary moved from `bin` to `sbin` in the 5.21.3 and 6.2 snaps. */
 function binaryFolder(release: string): 'bin' | 'sbin' {
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
   if (major >= 6) return minor >= 2 ? 'sbin' : 'bin';
@@ -36,15 +40,15 @@ function binaryFolder(release: string): 'bin' | 'sbin' {
 }
 
 export function binaryPath(build: Build): string {
-  return `snap/lxd/${build.revision}/${binaryName(build)}`;
+  return `snap/lxd/${build.revision}/${binaryPathInSnap(build)}`;
 }
 
-/** Where the binary is inside the snap. */
-export function binaryName(build: Build): string {
+/** Returns the path of the lxd binary inside the snap. */
+export function binaryPathInSnap(build: Build): string {
   return `${binaryFolder(build.release)}/lxd`;
 }
 
-export function metaOf({ release, version }: Build): string {
+export function buildSnapYaml({ release, version }: Build): string {
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
   const isNewer = major > 5 || (major === 5 && minor === 21 && patch >= 5);
   return [
@@ -63,18 +67,18 @@ export function metaOf({ release, version }: Build): string {
   ].join('\n');
 }
 
-export function snapName({ revision }: Pick<Build, 'revision'>): string {
+export function snapFileName({ revision }: Pick<Build, 'revision'>): string {
   return `lxd_${revision}.snap`;
 }
 
-/** Where snapd keeps the file of an installed revision, from the member's root on. */
-function keptSnapPath(build: Pick<Build, 'revision'>): string {
-  return `var/lib/snapd/snaps/${snapName(build)}`;
+/** Returns the path, relative to the member's root, where snapd keeps the file of an installed revision. */
+function installedSnapPath(build: Pick<Build, 'revision'>): string {
+  return `var/lib/snapd/snaps/${snapFileName(build)}`;
 }
 
-export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
+export function createHostDisk(layout: SimulatorLayout, member: SimulatedMember): MemberDisk {
   const root = layout.rootOf(member.name);
-  const place = (path: string): string => {
+  const preparePath = (path: string): string => {
     const full = join(root, path);
     mkdirSync(dirname(full), { recursive: true });
     return full;
@@ -82,31 +86,31 @@ export function makeDisk(layout: Layout, member: MemberState): MemberDisk {
   return {
     read: (path) => readText(join(root, path)),
     write(path, text, at) {
-      const full = place(path);
+      const full = preparePath(path);
       writeAtomic(full, text);
       if (at !== undefined) utimesSync(full, at / 1000, at / 1000);
     },
-    append: (path, text) => appendFileSync(place(path), text, { mode: 0o600 }),
+    append: (path, text) => appendFileSync(preparePath(path), text, { mode: 0o600 }),
     remove: (path) => rmSync(join(root, path), { force: true }),
     link(path, target) {
-      const full = place(path);
+      const full = preparePath(path);
       rmSync(`${full}.new`, { force: true });
       symlinkSync(target, `${full}.new`);
       renameSync(`${full}.new`, full);
     },
     install(build) {
-      const binary = place(binaryPath(build));
+      const binary = preparePath(binaryPath(build));
       if (existsSync(binary)) return;
       linkSync(join(layout.store, build.revision, 'lxd'), binary);
-      writeFileSync(place(`snap/lxd/${build.revision}/meta/snap.yaml`), metaOf(build));
-      const script = place(`snap/lxd/${build.revision}/commands/daemon.stop`);
+      writeFileSync(preparePath(`snap/lxd/${build.revision}/meta/snap.yaml`), buildSnapYaml(build));
+      const script = preparePath(`snap/lxd/${build.revision}/commands/daemon.stop`);
       writeFileSync(script, DAEMON_STOP, { mode: 0o755 });
-      const file = place(keptSnapPath(build));
-      if (!existsSync(file)) linkSync(join(layout.store, build.revision, snapName(build)), file);
+      const file = preparePath(installedSnapPath(build));
+      if (!existsSync(file)) linkSync(join(layout.store, build.revision, snapFileName(build)), file);
     },
     uninstall(build) {
       rmSync(join(root, 'snap/lxd', build.revision), { recursive: true, force: true });
-      rmSync(join(root, keptSnapPath(build)), { force: true });
+      rmSync(join(root, installedSnapPath(build)), { force: true });
     },
   };
 }

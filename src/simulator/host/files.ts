@@ -1,4 +1,4 @@
-/** Small file helpers: atomic writes, reads that say null for what is not there. */
+/** File helpers for the simulator: atomic writes, and reads that return null for a missing file. */
 import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 export function readText(path: string): string | null {
@@ -9,15 +9,15 @@ export function readText(path: string): string | null {
   }
 }
 
-/** A reader sees the old content or the new, never half of it. */
+/** Writes a file atomically, so that a reader sees either the old or the new contents. */
 export function writeAtomic(path: string, text: string, mode = 0o600): void {
-  const draft = `${path}.new`;
-  writeFileSync(draft, text, { mode });
-  chmodSync(draft, mode);
-  renameSync(draft, path);
+  const tempPath = `${path}.new`;
+  writeFileSync(tempPath, text, { mode });
+  chmodSync(tempPath, mode);
+  renameSync(tempPath, path);
 }
 
-/** Where the host keeps a tool, by the usual places. Throws when it has none. */
+/** Finds a tool in the host's standard binary directories. Throws if it is not installed. */
 export function requireHostTool(name: string): string {
   const found = ['/usr/bin', '/bin', '/usr/sbin', '/sbin', '/usr/local/bin', '/run/current-system/sw/bin']
     .map((folder) => `${folder}/${name}`)

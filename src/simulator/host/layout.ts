@@ -1,12 +1,13 @@
 /**
- * Where things are in a rehearsal's directory. Each member has a root, which its scripts get as LOCKSTEP_ROOT, and beside it a
- * place for the talk between stand-ins and the rehearsal, so that the root holds what a real member would hold and nothing else.
+ * The paths in a simulator's directory. Each member has a root directory, which its scripts receive as LOCKSTEP_ROOT.
+ * The fake tools communicate with the simulator through a separate directory, so that the root contains only what a
+ * real member would have.
  */
 import { join } from 'node:path';
 
-export interface Layout {
+export interface SimulatorLayout {
   readonly dir: string;
-  /** Stand-ins, first in PATH. */
+  /** The directory of the fake tools, which comes first in a member's PATH. */
   readonly bin: string;
   readonly store: string;
   readonly keys: string;
@@ -17,11 +18,11 @@ export interface Layout {
   readonly knownHosts: string;
   readonly clientKey: string;
   rootOf(member: string): string;
-  /** `<root>.io`, as the stand-ins reckon it. */
-  talkOf(member: string): string;
+  /** Returns the member's IPC directory, `<root>.io`. The fake tools compute the same path. */
+  ipcDirOf(member: string): string;
 }
 
-export function layoutOf(dir: string): Layout {
+export function buildLayout(dir: string): SimulatorLayout {
   const rootOf = (member: string): string => join(dir, 'members', member);
   return {
     dir,
@@ -35,6 +36,6 @@ export function layoutOf(dir: string): Layout {
     knownHosts: join(dir, 'known_hosts'),
     clientKey: join(dir, 'keys', 'client'),
     rootOf,
-    talkOf: (member) => `${rootOf(member)}.io`,
+    ipcDirOf: (member) => `${rootOf(member)}.io`,
   };
 }

@@ -1,89 +1,93 @@
 /**
- * The simulation in real time: processes, sockets and stand-ins of all members on one loop. Owns when the model moves: at every
- * question of a script, at every signal, and when the agenda says so.
+ * Runs the simulation in real time, with the processes, sockets and fake tools of all members on one event loop. The
+ * model advances on every tool call, on every signal, and whenever a scheduled event is due.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve, sep } from 'node:path';
 import { releaseTable } from '../../lxd/data/index.ts';
-import { advance, processDied, signalArrived } from '../model/advance.ts';
-import type { ClusterState, MemberState } from '../model/types.ts';
-import { nextAt } from '../model/world.ts';
+import { advance, onDaemonProcessExit, onDaemonSignal } from '../model/advance.ts';
+import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
+import { nextEventTime } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { failed } from '../tools/answer.ts';
+import { toolError } from '../tools/answer.ts';
 import type { ToolContext } from '../tools/answer.ts';
-import { answerCall } from '../tools/index.ts';
+import { handleToolCall } from '../tools/index.ts';
 import { openBroker } from './broker.ts';
 import type { Broker } from './broker.ts';
-import { makeProcesses } from './daemon-process.ts';
-import type { Layout } from './layout.ts';
-import { adopt, makeWorld, writeFaults } from './prepare.ts';
-import { makeSnapFiles } from './snap-files.ts';
+import { createProcesses } from './daemon-process.ts';
+import type { SimulatorLayout } from './layout.ts';
+import { attachProcesses, createHostWorld, writeFaults } from './prepare.ts';
+import { createSnapFiles } from './snap-files.ts';
 import { openSocketFiles } from './socket-files.ts';
 
-export interface Live {
+export interface LiveSimulation {
   readonly world: World;
-  /** Ends the loop and every process of the members. */
+  /** Stops the loop and kills the members' daemon processes. */
   close(): void;
 }
 
-/** Longest time between two looks, and while a caller hangs. */
-const LOOK_MS = 250;
-const HANGING_MS = 50;
-const SHORTEST_MS = 2;
+/** The maximum interval between ticks. The shorter interval below applies while a tool call is pending. */
+const MAX_TICK_MS = 250;
+const PENDING_TICK_MS = 50;
+const MIN_TICK_MS = 2;
 
-/** `onTick` is called after every step. */
-export function goLive(layout: Layout, state: ClusterState, onTick: () => void): Live {
-  let live = true;
+/** Starts the real-time loop. `onTick` is called after every timer tick. */
+export function startLiveSimulation(
+  layout: SimulatorLayout,
+  state: SimulatedCluster,
+  onTick: () => void,
+): LiveSimulation {
+  let isRunning = true;
   let timer: NodeJS.Timeout | undefined;
   let brokers: readonly Broker[] = [];
-  const processes = makeProcesses(layout, {
-    onSignal: (member, pid, signal) => step(() => signalArrived(world, member, pid, signal)),
-    onDeath: (member, pid) => step(() => processDied(world, member, pid)),
+  const processes = createProcesses(layout, {
+    onSignal: (member, pid, signal) => step(() => onDaemonSignal(world, member, pid, signal)),
+    onDeath: (member, pid) => step(() => onDaemonProcessExit(world, member, pid)),
   });
   const sockets = openSocketFiles(layout);
-  const world = makeWorld(layout, state, processes);
+  const world = createHostWorld(layout, state, processes);
 
   function catchUp(): void {
     advance(world, Math.max(Date.now(), state.now));
     sockets.match(state.members);
   }
-  function step<T>(act: () => T): T | undefined {
-    if (!live) return undefined;
+  function step<T>(action: () => T): T | undefined {
+    if (!isRunning) return undefined;
     catchUp();
-    const result = act();
+    const result = action();
     catchUp();
-    arm();
+    scheduleTick();
     return result;
   }
-  function arm(): void {
+  function scheduleTick(): void {
     clearTimeout(timer);
-    if (!live) return;
-    const hanging = brokers.some((broker) => broker.waiting() > 0);
-    const due = (nextAt(state) ?? Number.POSITIVE_INFINITY) - Date.now();
-    timer = setTimeout(tick, Math.max(SHORTEST_MS, Math.min(due, hanging ? HANGING_MS : LOOK_MS)));
+    if (!isRunning) return;
+    const hasPendingCalls = brokers.some((broker) => broker.waiting() > 0);
+    const due = (nextEventTime(state) ?? Number.POSITIVE_INFINITY) - Date.now();
+    timer = setTimeout(tick, Math.max(MIN_TICK_MS, Math.min(due, hasPendingCalls ? PENDING_TICK_MS : MAX_TICK_MS)));
   }
   function tick(): void {
     step(() => {
       for (const broker of brokers) broker.poll();
     });
-    if (live) onTick();
+    if (isRunning) onTick();
   }
 
-  adopt(layout, world, Date.now());
+  attachProcesses(layout, world, Date.now());
   brokers = state.members.map((member) => {
     writeFaults(layout, member);
-    const context = contextOf(layout, world, member);
+    const context = createToolContext(layout, world, member);
     return openBroker({
-      talk: layout.talkOf(member.name),
-      handle: (call) => step(() => answerCall(context, call)) ?? failed('the rehearsal ends', 70),
+      ipcDir: layout.ipcDirOf(member.name),
+      handle: (call) => step(() => handleToolCall(context, call)) ?? toolError('the rehearsal ends', 70),
     });
   });
   step(() => undefined);
   return {
     world,
     close() {
-      live = false;
+      isRunning = false;
       clearTimeout(timer);
       for (const broker of brokers) broker.close();
       processes.endAll();
@@ -92,19 +96,19 @@ export function goLive(layout: Layout, state: ClusterState, onTick: () => void):
   };
 }
 
-function contextOf(layout: Layout, world: World, member: MemberState): ToolContext {
+function createToolContext(layout: SimulatorLayout, world: World, member: SimulatedMember): ToolContext {
   const root = layout.rootOf(member.name);
-  const inside = (path: string): boolean => [root, tmpdir()].some((place) => resolve(path).startsWith(place + sep));
+  const isWritable = (path: string): boolean => [root, tmpdir()].some((dir) => resolve(path).startsWith(dir + sep));
   return {
     world,
     member,
     root,
     extensionNames: (release) => releaseTable.extensionNames(release),
     readFile: (path) => (existsSync(path) ? readFileSync(path, 'utf8') : null),
-    snaps: makeSnapFiles(layout, world.state.builds, inside),
+    snaps: createSnapFiles(layout, world.state.builds, isWritable),
     writeFile(path, text) {
       if (path === '/dev/null') return true;
-      if (!inside(path)) return false;
+      if (!isWritable(path)) return false;
       try {
         writeFileSync(path, text);
         return true;

@@ -1,34 +1,45 @@
 /**
- * Runs a received text under the host's own `sh` with a member's root, path and name. Owns the refusal of texts that would touch
- * the host's LXD, and the environment: nothing of the caller's own environment gets in.
+ * Runs a received script under the host's `sh` with a simulated member's root directory and PATH. None of the caller's
+ * environment is inherited. This file also detects scripts that would touch the host's real LXD, so that they can be
+ * refused.
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import type { Layout } from './layout.ts';
-import { memberPath } from './stand-ins.ts';
+import type { SimulatorLayout } from './layout.ts';
+import { buildMemberPath } from './stand-ins.ts';
 
 const LXD_PATH = /\/(?:var\/snap|snap\/lxd|var\/lib\/(?:snapd|lockstep))\b/g;
-/** What may stand right before such a path: a variable, and a closing quote. */
-const PREFIX = /\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*(?:[:#%?+-][^}]*)?\})"?$/;
+/** An LXD path must directly follow a shell variable, optionally with a closing quote in between. */
+const VARIABLE_PREFIX = /\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*(?:[:#%?+-][^}]*)?\})"?$/;
 
-/** The first path of LXD's own that does not hang on a variable, with a little of what stands around it; null when all do. */
-export function findUnprefixedPath(text: string): string | null {
-  for (const match of text.matchAll(LXD_PATH)) {
-    const before = text.slice(Math.max(0, match.index - 80), match.index);
-    if (!PREFIX.test(before)) return text.slice(Math.max(0, match.index - 20), match.index + 30);
+/**
+ * Finds the first LXD path that is not prefixed with a shell variable and returns it with some surrounding text.
+ * Returns null if every path is prefixed.
+ */
+export function findUnprefixedPath(script: string): string | null {
+  for (const match of script.matchAll(LXD_PATH)) {
+    const before = script.slice(Math.max(0, match.index - 80), match.index);
+    if (!VARIABLE_PREFIX.test(before)) return script.slice(Math.max(0, match.index - 20), match.index + 30);
   }
   return null;
 }
 
-/** `lateS`: how long a slow member takes before it does anything. */
-export function startText(layout: Layout, member: string, text: string, lateS = 0): ChildProcess {
+/** `delayS` is the number of seconds that a slow member waits before it runs the script. */
+export function spawnScript(layout: SimulatorLayout, member: string, script: string, delayS = 0): ChildProcess {
   const root = layout.rootOf(member);
-  const late = ['-c', 'sleep "$1"; exec /bin/sh -c "$2"', 'sh', String(lateS), text];
-  return spawn('/bin/sh', lateS === 0 ? ['-c', text] : late, {
+  const delayedArgs = ['-c', 'sleep "$1"; exec /bin/sh -c "$2"', 'sh', String(delayS), script];
+  return spawn('/bin/sh', delayS === 0 ? ['-c', script] : delayedArgs, {
     cwd: root,
-    // A process group of its own, so that the end of the rehearsal takes all of it along.
+    // Use a separate process group, so that the simulator can kill the script and all its children on shutdown.
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: { PATH: memberPath(layout), LOCKSTEP_ROOT: root, HOME: root, USER: 'ops', LOGNAME: 'ops', LANG: 'C.UTF-8' },
+    env: {
+      PATH: buildMemberPath(layout),
+      LOCKSTEP_ROOT: root,
+      HOME: root,
+      USER: 'ops',
+      LOGNAME: 'ops',
+      LANG: 'C.UTF-8',
+    },
   });
 }

@@ -1,76 +1,82 @@
-/** A rehearsal's saved state and its card in the directory: who runs it, where it listens. */
+/**
+ * Reads and writes a simulator's saved state and its info file, which records the simulator's process and where the
+ * members listen.
+ */
 import { rmSync } from 'node:fs';
 import type { Series } from '../builds.ts';
-import { hasKeys, parseJson } from '../json.ts';
-import { makeHost } from '../model/create.ts';
-import type { ClusterState } from '../model/types.ts';
-import type { Place } from './config-files.ts';
+import { hasKeys, parseJsonAs } from '../json.ts';
+import { createHostState } from '../model/create.ts';
+import type { SimulatedCluster } from '../model/types.ts';
+import type { MemberEndpoint } from './config-files.ts';
 import { readText, writeAtomic } from './files.ts';
-import type { Layout } from './layout.ts';
+import type { SimulatorLayout } from './layout.ts';
 
-export interface SavedRehearsal {
+export interface SavedSimulation {
   readonly version: 1;
   readonly scenario: string;
   readonly series: Series;
-  readonly places: readonly Place[];
-  readonly state: ClusterState;
+  readonly places: readonly MemberEndpoint[];
+  readonly state: SimulatedCluster;
 }
 
-export interface RehearsalInfo {
+export interface SimulatorInfo {
   readonly pid: number;
-  /** Start of that process in the kernel's ticks: a pid alone may be somebody else's by now. */
+  /** The process start time in clock ticks. It is needed because the PID may have been reused. */
   readonly startTicks: string;
   readonly scenario: string;
   readonly series: Series;
   readonly config: string;
-  readonly members: readonly Place[];
+  readonly members: readonly MemberEndpoint[];
 }
 
-function isSaved(value: unknown): value is SavedRehearsal {
+function isSaved(value: unknown): value is SavedSimulation {
   return hasKeys(value, ['version', 'scenario', 'series', 'places', 'state']) && value['version'] === 1;
 }
 
-function isInfo(value: unknown): value is RehearsalInfo {
+function isInfo(value: unknown): value is SimulatorInfo {
   return hasKeys(value, ['pid', 'startTicks', 'scenario', 'series', 'members', 'config']);
 }
 
-export function loadSaved(layout: Layout): SavedRehearsal | null {
-  const saved = parseJson(readText(layout.stateFile), isSaved);
-  // One that was saved by version 0.1 has members without a host around their LXD.
-  for (const member of saved?.state.members ?? []) Object.assign(member, { ...{ host: makeHost() }, ...member });
+export function loadSimulation(layout: SimulatorLayout): SavedSimulation | null {
+  const saved = parseJsonAs(readText(layout.stateFile), isSaved);
+  // A state saved by Lockstep 0.1 has no `host` property on its members.
+  for (const member of saved?.state.members ?? []) Object.assign(member, { ...{ host: createHostState() }, ...member });
   return saved;
 }
 
-export function save(layout: Layout, saved: SavedRehearsal): void {
+export function saveSimulation(layout: SimulatorLayout, saved: SavedSimulation): void {
   writeAtomic(layout.stateFile, JSON.stringify(saved));
 }
 
-/** When that process started, in the kernel's ticks; null when there is none. */
-export function startTicksOf(pid: number): string | null {
-  return statOf(pid)[19] ?? null;
+/** Returns the start time of a process in clock ticks, or null if the process does not exist. */
+export function readStartTicks(pid: number): string | null {
+  return readProcStat(pid)[19] ?? null;
 }
 
-/** What proc_pid_stat(5) shows from the state on: nothing of the name before it, which may hold anything. */
-function statOf(pid: number): readonly string[] {
+/**
+ * Returns the fields of proc_pid_stat(5) that follow the process name, which may contain any character. The first is
+ * the process state.
+ */
+function readProcStat(pid: number): readonly string[] {
   const stat = readText(`/proc/${String(pid)}/stat`);
   return stat === null ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** Whether the process of that card is no more. One that ended and whose parent has not looked yet is gone for us. */
-export function hasEnded(info: RehearsalInfo): boolean {
-  return statOf(info.pid)[0] === 'Z' || startTicksOf(info.pid) !== info.startTicks;
+/** Returns whether the process in the info file has exited. A zombie counts as exited. */
+export function hasSimulatorExited(info: SimulatorInfo): boolean {
+  return readProcStat(info.pid)[0] === 'Z' || readStartTicks(info.pid) !== info.startTicks;
 }
 
-/** The card of a rehearsal that really runs, or null. */
-export function findRunning(layout: Layout): RehearsalInfo | null {
-  const info = parseJson(readText(layout.infoFile), isInfo);
-  return info !== null && startTicksOf(info.pid) === info.startTicks ? info : null;
+/** Returns the contents of the info file if its simulator is still running, and null otherwise. */
+export function findRunningSimulator(layout: SimulatorLayout): SimulatorInfo | null {
+  const info = parseJsonAs(readText(layout.infoFile), isInfo);
+  return info !== null && readStartTicks(info.pid) === info.startTicks ? info : null;
 }
 
-export function writeInfo(layout: Layout, info: RehearsalInfo): void {
+export function writeInfo(layout: SimulatorLayout, info: SimulatorInfo): void {
   writeAtomic(layout.infoFile, `${JSON.stringify(info, null, 2)}\n`, 0o644);
 }
 
-export function removeInfo(layout: Layout): void {
+export function removeInfo(layout: SimulatorLayout): void {
   rmSync(layout.infoFile, { force: true });
 }

@@ -1,14 +1,14 @@
 /**
- * The one file that makes shell strings. Owns POSIX single-quote quoting; holds no verb and no script. Everything that
- * reaches a shell from a variable passes through here, so there is one place to read when asking what a name can do.
+ * POSIX shell quoting, used only by the simulator. The scripts that Lockstep sends to members do not use it: each of
+ * their builders in `src/lxd` validates the values that it interpolates.
  */
 
-/** Bytes that no shell needs to see in quotes. Everything else is quoted. */
-const PLAIN = /^[A-Za-z0-9_@%+=:,./-]+$/;
+/** Arguments that consist only of these characters need no quoting. */
+const SAFE_ARGUMENT = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
 /**
- * `text` as one word of a POSIX shell, byte for byte. Between single quotes only the single quote itself ends the word, so it
- * is closed, escaped and opened again. Throws on NUL, which no argument can hold.
+ * Quotes `text` as a single POSIX shell word, byte for byte. Only a single quote is special inside single quotes, so
+ * each one is written as `'\''`. Throws on NUL, which an argument cannot contain.
  */
 export function shellQuote(text: string): string {
   if (text.includes('\0')) throw new Error('a shell word cannot hold a NUL byte');
@@ -16,11 +16,11 @@ export function shellQuote(text: string): string {
 }
 
 /**
- * An argument vector as one line of shell. Words made of harmless characters stay readable; a first word with `=` is quoted, as
- * it would be an assignment. Throws on NUL.
+ * Joins an argument vector into one shell command line. Safe arguments stay unquoted for readability. A first argument
+ * that contains `=` is quoted, because it would otherwise be an assignment. Throws on NUL.
  */
 export function shellJoin(argv: readonly string[]): string {
   return argv
-    .map((word, index) => (PLAIN.test(word) && !(index === 0 && word.includes('=')) ? word : shellQuote(word)))
+    .map((word, index) => (SAFE_ARGUMENT.test(word) && !(index === 0 && word.includes('=')) ? word : shellQuote(word)))
     .join(' ');
 }

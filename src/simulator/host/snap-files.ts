@@ -1,6 +1,6 @@
 /**
- * Snap files of a rehearsal: a first line that says which build it is, and nothing else up to their size, so that they take no room.
- * Owns their names, their content and what can be unpacked from one.
+ * Creates, identifies and unpacks fake snap files. Each has a first line that names its build and is sparse after that,
+ * so it uses almost no disk space.
  */
 import {
   closeSync,
@@ -16,22 +16,22 @@ import {
 import { dirname, join } from 'node:path';
 import type { Build } from '../model/types.ts';
 import type { SnapFiles } from '../tools/answer.ts';
-import { binaryName, metaOf } from './disk.ts';
-import type { Layout } from './layout.ts';
+import { binaryPathInSnap, buildSnapYaml } from './disk.ts';
+import type { SimulatorLayout } from './layout.ts';
 import { compareVersions } from '../../domain/observation/release.ts';
 
-/** Smaller than a real one, which has 120 MB: it is read whole by whoever takes its hash. */
+/** Smaller than a real snap (120 MB), because hashing reads the whole file. */
 export const SNAP_BYTES = 32_000_000;
 const HEAD_BYTES = 200;
 
-/** The magic number of a squashfs, then words. */
-function firstLineOf({ revision, version }: Build): string {
+/** The header line: the squashfs magic number, followed by text that identifies the build. */
+function formatHeaderLine({ revision, version }: Build): string {
   return `hsqs rehearsal lxd ${revision} ${version}\n`;
 }
 
-/** The first `bytes` of a build's file. */
+/** Writes the first `bytes` bytes of a build's snap file. */
 export function writeSnapFile(path: string, build: Build, bytes: number): void {
-  writeFileSync(path, firstLineOf(build).slice(0, bytes));
+  writeFileSync(path, formatHeaderLine(build).slice(0, bytes));
   truncateSync(path, bytes);
 }
 
@@ -46,12 +46,16 @@ function readHead(path: string): string {
 }
 
 /** LXD 6.7 raised the minimum to ZFS 2.2. */
-function zfsToolsOf({ release }: Build): readonly string[] {
+function listZfsTools({ release }: Build): readonly string[] {
   return compareVersions(release, '6.7') >= 0 ? ['2.2', '2.3', '2.4'] : ['0.8', '2.1', '2.2'];
 }
 
-/** `inside`: whether the rehearsal may write there. */
-export function makeSnapFiles(layout: Layout, builds: readonly Build[], inside: (path: string) => boolean): SnapFiles {
+/** `isWritable` tells whether the simulator may write to a path. */
+export function createSnapFiles(
+  layout: SimulatorLayout,
+  builds: readonly Build[],
+  isWritable: (path: string) => boolean,
+): SnapFiles {
   const size = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   return {
     bytes: SNAP_BYTES,
@@ -59,10 +63,10 @@ export function makeSnapFiles(layout: Layout, builds: readonly Build[], inside: 
     identify(path) {
       if (size(path) !== SNAP_BYTES) return null;
       const head = readHead(path);
-      return builds.find((build) => head.startsWith(firstLineOf(build))) ?? null;
+      return builds.find((build) => head.startsWith(formatHeaderLine(build))) ?? null;
     },
     write(path, build, bytes) {
-      if (!inside(path)) return false;
+      if (!isWritable(path)) return false;
       try {
         writeSnapFile(path, build, bytes);
         return true;
@@ -71,11 +75,15 @@ export function makeSnapFiles(layout: Layout, builds: readonly Build[], inside: 
       }
     },
     rename: (from, to) => renameSync(from, to),
-    contents: (build) => [binaryName(build), 'meta/snap.yaml', ...zfsToolsOf(build).map((one) => `zfs-${one}/bin`)],
+    contents: (build) => [
+      binaryPathInSnap(build),
+      'meta/snap.yaml',
+      ...listZfsTools(build).map((one) => `zfs-${one}/bin`),
+    ],
     unpack(build, name, target) {
-      if (!inside(target)) return;
+      if (!isWritable(target)) return;
       mkdirSync(dirname(target), { recursive: true });
-      if (name === 'meta/snap.yaml') writeFileSync(target, metaOf(build));
+      if (name === 'meta/snap.yaml') writeFileSync(target, buildSnapYaml(build));
       else copyFileSync(join(layout.store, build.revision, 'lxd'), target);
     },
   };

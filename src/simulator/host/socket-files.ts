@@ -1,46 +1,47 @@
 /**
- * The members' unix sockets as files: a script may look whether one is there. Nobody is served on them, the stand-ins talk another
- * way. Bound through a descriptor of their folder, since the kernel allows 107 bytes for a socket's path.
+ * Creates the members' Unix socket files, because scripts test whether they exist. Nothing is served on them, since the
+ * fake tools use named pipes. Each socket is bound through a file descriptor of its directory, because the kernel
+ * limits a socket path to 107 bytes.
  */
 import { closeSync, constants, mkdirSync, openSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { dirname, join } from 'node:path';
-import type { MemberState } from '../model/types.ts';
-import { COMMON } from '../model/world.ts';
-import type { Layout } from './layout.ts';
+import type { SimulatedMember } from '../model/types.ts';
+import { COMMON_DIR } from '../model/world.ts';
+import type { SimulatorLayout } from './layout.ts';
 
 export interface SocketFiles {
-  /** Makes and removes files so that they are as the members' sockets. */
-  match(members: readonly MemberState[]): void;
+  /** Creates and removes socket files to match the state of the members' sockets. */
+  match(members: readonly SimulatedMember[]): void;
   close(): void;
 }
 
-export function openSocketFiles(layout: Layout): SocketFiles {
-  const there = new Map<string, Server>();
-  const place = (name: string): string => join(layout.rootOf(name), COMMON, 'lxd/unix.socket');
+export function openSocketFiles(layout: SimulatorLayout): SocketFiles {
+  const servers = new Map<string, Server>();
+  const socketPath = (name: string): string => join(layout.rootOf(name), COMMON_DIR, 'lxd/unix.socket');
   return {
     match(members) {
       for (const member of members) {
-        const server = there.get(member.name);
+        const server = servers.get(member.name);
         if (member.socket.file === (server !== undefined)) continue;
-        const path = place(member.name);
+        const path = socketPath(member.name);
         rmSync(path, { force: true });
-        if (server === undefined) there.set(member.name, openAt(path));
+        if (server === undefined) servers.set(member.name, listenAt(path));
         else {
-          there.delete(member.name);
+          servers.delete(member.name);
           server.close();
         }
       }
     },
     close() {
-      for (const server of there.values()) server.close();
-      there.clear();
+      for (const server of servers.values()) server.close();
+      servers.clear();
     },
   };
 }
 
-function openAt(path: string): Server {
+function listenAt(path: string): Server {
   mkdirSync(dirname(path), { recursive: true });
   const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   const server = createServer((socket) => socket.destroy());

@@ -1,37 +1,41 @@
 /**
- * The SSH side of one simulated member: a real server on loopback, public key only, exec only. Output goes through byte for byte,
- * exit code and signal as they are; a client that goes away does not stop what it started, as with a real sshd.
+ * The SSH server of one simulated member: a real server on loopback that supports only public key authentication and
+ * exec requests. Output, exit codes and signals are passed through unchanged. As with a real sshd, a command keeps
+ * running if its client disconnects.
  */
 import type { ChildProcess } from 'node:child_process';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import ssh2 from 'ssh2';
 import type { AuthContext, Connection, ServerChannel } from 'ssh2';
-import { announcedLength } from '../../lxd/envelope.ts';
+import { parseEnvelopeLength } from '../../lxd/envelope.ts';
 
 export interface MemberServer {
   readonly port: number;
-  /** Execs that run now. */
+  /** Returns the number of commands that are currently running. */
   running(): number;
   close(): Promise<void>;
 }
 
 export interface MemberServerOptions {
   readonly host: string;
-  /** 0 for a free one. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   readonly hostKey: string;
-  /** The one client key that is let in, as `ssh-ed25519 AAAA…`. */
+  /** The only authorized client key, as `ssh-ed25519 AAAA…`. */
   readonly clientKey: string;
-  /** A process for the command, or the reason why it is refused. `input`: the text that it waits for, as far as it has come. */
+  /**
+   * Starts a process for the command, or returns the reason for refusing it. `input` is the script received on standard
+   * input, which may be incomplete, or null if the command is not a script envelope.
+   */
   readonly start: (command: string, input: string | null) => ChildProcess | { readonly refusal: string };
   readonly onActivity: () => void;
 }
 
-/** What `ssh2.Server` and `net.Server` have in common. */
-type Listening = Pick<Server, 'listen' | 'on' | 'once' | 'off'> & { address(): AddressInfo | string | null };
+/** The methods that `ssh2.Server` and `net.Server` have in common. */
+type ListeningServer = Pick<Server, 'listen' | 'on' | 'once' | 'off'> & { address(): AddressInfo | string | null };
 
-function listen(server: Listening, host: string, port: number): Promise<number> {
+function listen(server: ListeningServer, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     const onError = (error: Error & { code?: string }): void => {
       if (error.code === 'EADDRINUSE' && port !== 0) server.listen(0, host);
@@ -48,7 +52,7 @@ function listen(server: Listening, host: string, port: number): Promise<number> 
   });
 }
 
-function checkKey(context: AuthContext, clientKey: string): boolean {
+function isAuthorized(context: AuthContext, clientKey: string): boolean {
   if (context.method !== 'publickey') return false;
   const allowed = ssh2.utils.parseKey(clientKey);
   if (allowed instanceof Error) return false;
@@ -66,7 +70,7 @@ export async function openMemberServer(options: MemberServerOptions): Promise<Me
     client.on('error', () => undefined);
     client.on('close', () => clients.delete(client));
     client.on('authentication', (context) => {
-      if (checkKey(context, options.clientKey)) context.accept();
+      if (isAuthorized(context, options.clientKey)) context.accept();
       else context.reject(['publickey']);
     });
     client.on('session', (acceptSession) => {
@@ -96,29 +100,32 @@ function killGroup(child: ChildProcess): void {
   try {
     process.kill(-child.pid, 'SIGKILL');
   } catch {
-    // It has ended meanwhile.
+    // The process group has already exited.
   }
 }
 
-/** A text is looked at before it runs, so it is waited for; any other command has its standard input as it comes. */
+/**
+ * Buffers the script of an envelope command, because it is inspected before it runs. The standard input of any other
+ * command is streamed.
+ */
 function serveExec(
   channel: ServerChannel,
   command: string,
   options: MemberServerOptions,
   children: Set<ChildProcess>,
 ): void {
-  const length = announcedLength(command);
+  const length = parseEnvelopeLength(command);
   if (length === null) return startExec(channel, { command, input: null }, options, children);
   let input = Buffer.alloc(0);
-  const take = (chunk: Buffer): void => {
+  const onData = (chunk: Buffer): void => {
     input = Buffer.concat([input, chunk]);
     if (input.length >= length) begin();
   };
   const begin = (): void => {
-    channel.off('data', take).off('end', begin).pause();
+    channel.off('data', onData).off('end', begin).pause();
     startExec(channel, { command, input }, options, children);
   };
-  channel.on('data', take).on('end', begin);
+  channel.on('data', onData).on('end', begin);
 }
 
 function startExec(
@@ -153,7 +160,7 @@ function startExec(
   });
 }
 
-/** A member behind a cut line: connections are taken and never answered. */
+/** Simulates a network partition: the server accepts connections and never responds. */
 export async function openBlackHole(host: string, port: number): Promise<MemberServer> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -161,9 +168,9 @@ export async function openBlackHole(host: string, port: number): Promise<MemberS
     socket.on('error', () => undefined);
     socket.on('close', () => sockets.delete(socket));
   });
-  const opened = await listen(server, host, port);
+  const boundPort = await listen(server, host, port);
   return {
-    port: opened,
+    port: boundPort,
     running: () => 0,
     async close() {
       for (const socket of sockets) socket.destroy();

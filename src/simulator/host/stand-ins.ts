@@ -1,15 +1,16 @@
 /**
- * The stand-ins: small shell scripts under the names of tools, first in a member's PATH. One of them asks the rehearsal over
- * named pipes, with builtins and one `mkfifo`, since a node start-up per call would cost more than all else together; the
- * rest answer by themselves. The answer is a shell text, so printing it costs no process either.
+ * The fake tools: small shell scripts named after real tools, which come first in a member's PATH. One script forwards
+ * calls to the simulator over named pipes. It uses shell builtins and one `mkfifo`, because starting Node for each call
+ * would cost more than everything else combined. The response is itself a shell script, so printing it needs no process
+ * either. The other scripts answer locally.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { requireHostTool } from './files.ts';
-import type { Layout } from './layout.ts';
+import type { SimulatorLayout } from './layout.ts';
 
-/** Tools that ask the simulated daemon, systemd or snapd. */
-export const ASKING: readonly string[] = [
+/** The tools whose calls are forwarded to the simulator. */
+export const FORWARDED_TOOLS: readonly string[] = [
   'snap',
   'systemctl',
   'unsquashfs',
@@ -22,8 +23,11 @@ export const ASKING: readonly string[] = [
   'kill',
 ];
 
-/** `<root>.io/q/PID.*`: a = arguments, in = standard input, r = the pipe that wakes us, o = the answer. */
-const ASK = `#!/bin/sh
+/**
+ * The forwarding script. It uses the files `<root>.io/q/PID.*`: `.a` for the arguments, `.in` for standard input, `.r`
+ * for the pipe that wakes the script, and `.o` for the response.
+ */
+const FORWARDER = `#!/bin/sh
 d=$LOCKSTEP_ROOT.io q=$LOCKSTEP_ROOT.io/q/$$
 [ -p "$d/ctl" ] || { echo "\${0##*/}: no rehearsal here" >&2; exit 70; }
 mkfifo "$q.r" 2>/dev/null || { rm -f "$q.r"; mkfifo "$q.r"; } || exit 70
@@ -70,7 +74,7 @@ u=1000 n=ops
 case $* in -u) echo "$u" ;; -un) echo "$n" ;; *) exec @id "$@" ;; esac
 `;
 
-/** Free space is a fact of the scenario; in blocks of 4096 bytes. */
+/** Reports the free disk space that the scenario sets, in blocks of 4096 bytes. */
 const STAT = `#!/bin/sh
 if [ "\${1-}" = -f ]; then
   read -r blocks <"$LOCKSTEP_ROOT.io/free-blocks"
@@ -92,14 +96,14 @@ case $* in
 esac
 `;
 
-/** A member's clock, off by what the scenario says. */
+/** Reports the member's time, shifted by the scenario's clock offset. */
 const DATE = `#!/bin/sh
 read -r off <"$LOCKSTEP_ROOT.io/clock-offset" 2>/dev/null
 if [ "\${off:-0}" = 0 ]; then exec @date "$@"; fi
 exec @date -d "$off seconds" "$@"
 `;
 
-const OWN: Readonly<Record<string, string>> = {
+const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   sudo: SUDO,
   uname: UNAME,
   hostname: HOSTNAME,
@@ -109,18 +113,18 @@ const OWN: Readonly<Record<string, string>> = {
   date: DATE,
 };
 
-export function writeStandIns(layout: Layout): void {
+export function writeFakeTools(layout: SimulatorLayout): void {
   mkdirSync(layout.bin, { recursive: true });
-  const ask = join(layout.bin, '.ask');
-  writeFileSync(ask, ASK, { mode: 0o755 });
-  for (const name of ASKING) symlinkSync('.ask', join(layout.bin, name));
-  for (const [name, text] of Object.entries(OWN)) {
-    const real = text.replaceAll(/@(uname|id|stat|date)\b/g, (_, tool: string) => requireHostTool(tool));
-    writeFileSync(join(layout.bin, name), real, { mode: 0o755 });
+  const forwarderPath = join(layout.bin, '.ask');
+  writeFileSync(forwarderPath, FORWARDER, { mode: 0o755 });
+  for (const name of FORWARDED_TOOLS) symlinkSync('.ask', join(layout.bin, name));
+  for (const [name, text] of Object.entries(LOCAL_TOOLS)) {
+    const resolved = text.replaceAll(/@(uname|id|stat|date)\b/g, (_, tool: string) => requireHostTool(tool));
+    writeFileSync(join(layout.bin, name), resolved, { mode: 0o755 });
   }
 }
 
-/** PATH of a member: stand-ins, then the host's own coreutils. */
-export function memberPath(layout: Layout): string {
+/** Returns a member's PATH: the fake tools, then the host's standard directories. */
+export function buildMemberPath(layout: SimulatorLayout): string {
   return [layout.bin, '/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'].join(':');
 }

@@ -1,43 +1,43 @@
 /**
- * A new simulated cluster: members, their snap trees and databases, all on one build, nothing started yet. Owns the initial
- * values; scenarios take it from there with the same acts that a person has.
+ * Creates the initial state of a simulated cluster: the members with their snaps and databases, all on the same build
+ * and not yet started. Scenarios then change it with the same actions that an operator has.
  */
-import { makeGlobalDatabase, makeLocalDatabase } from './tables.ts';
-import type { Build, ClusterState, HostState, MemberState } from './types.ts';
-import { COMMON, schedule } from './world.ts';
+import { createGlobalDatabase, createLocalDatabase } from './tables.ts';
+import type { Build, SimulatedCluster, HostState, SimulatedMember } from './types.ts';
+import { COMMON_DIR, schedule } from './world.ts';
 import type { World } from './world.ts';
 import { linkRevision } from './snapd.ts';
 
 export interface ClusterOptions {
   readonly builds: readonly Build[];
-  /** Revision that every member starts on. */
+  /** The snap revision that every member starts with. */
   readonly revision: string;
   readonly tracking: string;
   readonly size: number;
   readonly nowMs: number;
   readonly seed: number;
-  /** `127.0.7.N:8443` and the like. */
+  /** Returns the cluster address of a member, such as `127.0.7.N:8443`. */
   readonly addressOf: (index: number) => string;
 }
 
-/** Above pid_max of any Linux: 2^22. */
+/** Higher than the largest possible `pid_max` on Linux, which is 2^22. */
 const FIRST_RECORD_PID = 5_000_000;
-/** All that matters of it is that every member has the same. */
+/** A placeholder cluster certificate. It only has to be the same on every member. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----\n${btoa('the certificate of a rehearsed cluster')}\n-----END CERTIFICATE-----\n`;
 const VOTERS = 3;
 const STAND_BYS = 2;
 const GIB = 1024 ** 3;
 
-/** LXD keeps the number of voters odd. */
-function roleAt(index: number): MemberState['role'] {
+/** Assigns the dqlite role by member index: three voters, then two stand-bys, then spares. */
+function roleAt(index: number): SimulatedMember['role'] {
   if (index < VOTERS) return 'voter';
   return index < VOTERS + STAND_BYS ? 'stand-by' : 'spare';
 }
 
-export function makeClusterState(options: ClusterOptions): ClusterState {
+export function createClusterState(options: ClusterOptions): SimulatedCluster {
   const build = options.builds.find((one) => one.revision === options.revision);
   if (build === undefined) throw new Error(`no build ${options.revision}`);
-  const members = Array.from({ length: options.size }, (_, index) => makeMember(options, build, index));
+  const members = Array.from({ length: options.size }, (_, index) => createMember(options, build, index));
   const rows = members.map((member, index) => ({
     id: index + 1,
     name: member.name,
@@ -52,7 +52,7 @@ export function makeClusterState(options: ClusterOptions): ClusterState {
     random: options.seed,
     builds: options.builds,
     channelHead: null,
-    database: makeGlobalDatabase(rows, build.schema, options.nowMs),
+    database: createGlobalDatabase(rows, build.schema, options.nowMs),
     leader: null,
     transaction: null,
     agenda: [],
@@ -62,7 +62,7 @@ export function makeClusterState(options: ClusterOptions): ClusterState {
   };
 }
 
-function makeMember(options: ClusterOptions, build: Build, index: number): MemberState {
+function createMember(options: ClusterOptions, build: Build, index: number): SimulatedMember {
   const name = `m${String(index + 1)}`;
   const address = options.addressOf(index);
   const raft = Array.from({ length: options.size }, (_, other) => ({
@@ -103,7 +103,7 @@ function makeMember(options: ClusterOptions, build: Build, index: number): Membe
     ],
     journal: [],
     impact: [],
-    local: makeLocalDatabase(raft, address, build.localSchema, options.nowMs),
+    local: createLocalDatabase(raft, address, build.localSchema, options.nowMs),
     faults: {
       partitioned: false,
       sudoRefused: false,
@@ -115,23 +115,23 @@ function makeMember(options: ClusterOptions, build: Build, index: number): Membe
       restartOnFailure: true,
     },
     lastOutOfDateAt: 0,
-    host: makeHost(),
+    host: createHostState(),
   };
 }
 
-export function makeHost(): HostState {
+export function createHostState(): HostState {
   return { settings: {}, acknowledged: [], sessions: [], timers: [] };
 }
 
-/** Puts the first files in place and sets the heartbeat going. */
-export function layOut(world: World): void {
+/** Writes each member's initial files and schedules the first heartbeat. */
+export function initializeWorld(world: World): void {
   for (const member of world.state.members) {
     const disk = world.disk(member);
     linkRevision(world, member, member.revision);
-    disk.write(`${COMMON}/state`, '');
-    disk.write(`${COMMON}/lxd/cluster.crt`, CERTIFICATE);
-    disk.write(`${COMMON}/lxd/database/local.db`, JSON.stringify(member.local));
-    disk.write(`${COMMON}/lxd/logs/lxd.log`, '');
+    disk.write(`${COMMON_DIR}/state`, '');
+    disk.write(`${COMMON_DIR}/lxd/cluster.crt`, CERTIFICATE);
+    disk.write(`${COMMON_DIR}/lxd/database/local.db`, JSON.stringify(member.local));
+    disk.write(`${COMMON_DIR}/lxd/logs/lxd.log`, '');
   }
   schedule(world, world.timing.heartbeatMs, { kind: 'heartbeat' });
 }

@@ -1,29 +1,30 @@
 /**
- * Life of one simulated LXD daemon: process start, look for a leader, the check's transaction, waiting or ready, signals, end.
- * Owns what LXD does; what systemd does about its end is in `unit.ts`. Facts: lxd-facts, start-up check before and after the fix.
+ * The life cycle of a simulated LXD daemon: process start, finding a leader, the startup check's transaction, waiting
+ * or becoming ready, signals and exit. It models LXD both with and without the upstream fix. How systemd reacts to an
+ * exit is modeled in `unit.ts`.
  */
 import { instanceCmdline } from '../processes.ts';
 import { changeLxcfs } from './lxcfs.ts';
-import { beat, canWrite, reviewLeader } from './raft.ts';
+import { runHeartbeat, canWrite, updateLeader } from './raft.ts';
 import { runStartupCheck } from './startup-check.ts';
-import { schemaOf } from './tables.ts';
-import type { Daemon, DaemonSignal, Instance, MemberState } from './types.ts';
+import { getSchemaVersion } from './tables.ts';
+import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
 import {
-  chance,
-  COMMON,
-  DATABASE,
-  journal,
-  log,
-  newRecordPid,
+  nextRandomInt,
+  COMMON_DIR,
+  DATABASE_DIR,
+  writeJournal,
+  logFromLxd,
+  allocateRecordPid,
   PATCH_FILE,
   recordImpact,
   requireBuild,
   schedule,
 } from './world.ts';
 import type { World } from './world.ts';
-import { globalDatabaseText, startFailedText, waitText } from './log-texts.ts';
+import { formatGlobalDatabaseError, formatStartFailedError, formatWaitWarning } from './log-texts.ts';
 
-export function startDaemon(world: World, member: MemberState): void {
+export function startDaemon(world: World, member: SimulatedMember): void {
   const { state, timing } = world;
   const pid = world.processes.startDaemon(member, requireBuild(state, member.revision));
   member.daemon = {
@@ -37,14 +38,17 @@ export function startDaemon(world: World, member: MemberState): void {
     queued: [],
     wasReady: false,
   };
-  world.disk(member).write(`${COMMON}/lxd.pid`, `${String(pid)}\n`);
+  world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
 }
 
-/** The socket answers and the dqlite node is up, unless the local database is too new for this binary. */
-export function onListen(world: World, member: MemberState, daemon: Daemon): void {
+/**
+ * Starts answering on the socket and brings up the dqlite node. Startup fails instead if the local database is too new
+ * for this binary.
+ */
+export function onListen(world: World, member: SimulatedMember, daemon: Daemon): void {
   const build = requireBuild(world.state, daemon.revision);
-  const local = schemaOf(member.local);
+  const local = getSchemaVersion(member.local);
   if (local > build.localSchema) {
     const cause = `schema version '${String(local)}' is more recent than expected '${String(build.localSchema)}'`;
     failStart(world, member, daemon, `Failed to open local database: ${cause}`);
@@ -52,25 +56,25 @@ export function onListen(world: World, member: MemberState, daemon: Daemon): voi
   }
   daemon.listening = true;
   daemon.dqliteUp = true;
-  reviewLeader(world);
-  const wait = world.timing.connectMs - world.timing.listenMs + chance(world, world.timing.jitterMs);
+  updateLeader(world);
+  const wait = world.timing.connectMs - world.timing.listenMs + nextRandomInt(world, world.timing.jitterMs);
   schedule(world, wait, { kind: 'connect', member: member.name, pid: daemon.pid });
 }
 
-/** Opens the cluster database: waits for a leader for as long as it takes, then holds the one write transaction. */
-export function onConnect(world: World, member: MemberState, daemon: Daemon): void {
+/** Opens the cluster database: waits indefinitely for a leader, then takes the single write transaction. */
+export function onConnect(world: World, member: SimulatedMember, daemon: Daemon): void {
   if (daemon.phase !== 'starting' && daemon.phase !== 'waiting') return;
   const { state, timing } = world;
-  const again = { kind: 'connect', member: member.name, pid: daemon.pid } as const;
+  const retry = { kind: 'connect', member: member.name, pid: daemon.pid } as const;
   if (!canWrite(state, member)) {
     daemon.attempts += 1;
-    sayNoLeader(world, member, daemon);
+    logNoLeader(world, member, daemon);
     daemon.phase = 'starting';
-    schedule(world, daemon.attempts < 10 ? timing.retryMs : timing.retryMs * 7, again);
+    schedule(world, daemon.attempts < 10 ? timing.retryMs : timing.retryMs * 7, retry);
     return;
   }
   if (state.transaction !== null) {
-    schedule(world, timing.transactionMs, again);
+    schedule(world, timing.transactionMs, retry);
     return;
   }
   daemon.phase = 'checking';
@@ -87,19 +91,25 @@ export function onConnect(world: World, member: MemberState, daemon: Daemon): vo
   schedule(world, timing.transactionMs, { kind: 'commit', member: member.name, pid: daemon.pid });
 }
 
-function sayNoLeader(world: World, member: MemberState, daemon: Daemon): void {
+function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): void {
   if (daemon.attempts === 1) {
     const peer = world.state.members.find((other) => other.role === 'voter' && other !== member) ?? member;
-    log(world, member, 'warning', `Dqlite: attempt 1: server ${peer.address}: no known leader`);
+    logFromLxd(world, member, 'warning', `Dqlite: attempt 1: server ${peer.address}: no known leader`);
   }
   if (daemon.attempts === 7 || (daemon.attempts > 15 && daemon.attempts % 5 === 0)) {
     const err = 'failed to create dqlite connection: no available dqlite leader server found';
-    log(world, member, 'error', 'Failed connecting to global database', { attempt: String(daemon.attempts), err });
+    logFromLxd(world, member, 'error', 'Failed connecting to global database', {
+      attempt: String(daemon.attempts),
+      err,
+    });
   }
 }
 
-/** The end of the transaction. Without a majority at this moment nothing of it became true, the patch file is gone all the same. */
-export function onCommit(world: World, member: MemberState, daemon: Daemon): void {
+/**
+ * Ends the startup transaction. Without quorum at this point, its changes are lost, but the patch file has already been
+ * removed.
+ */
+export function onCommit(world: World, member: SimulatedMember, daemon: Daemon): void {
   const { state, timing } = world;
   const transaction = state.transaction;
   if (transaction?.pid !== daemon.pid) return;
@@ -107,7 +117,7 @@ export function onCommit(world: World, member: MemberState, daemon: Daemon): voi
   const { outcome } = transaction;
   const build = requireBuild(state, daemon.revision);
   if (outcome.kind === 'fatal') {
-    failStart(world, member, daemon, globalDatabaseText(build, outcome.cause));
+    failStart(world, member, daemon, formatGlobalDatabaseError(build, outcome.cause));
     return;
   }
   if (!canWrite(state, member)) {
@@ -118,7 +128,7 @@ export function onCommit(world: World, member: MemberState, daemon: Daemon): voi
   state.database = outcome.database;
   if (outcome.kind === 'wait') {
     daemon.phase = 'waiting';
-    log(world, member, 'warning', waitText(build));
+    logFromLxd(world, member, 'warning', formatWaitWarning(build));
     schedule(world, timing.recheckMs, { kind: 'connect', member: member.name, pid: daemon.pid });
     return;
   }
@@ -127,8 +137,8 @@ export function onCommit(world: World, member: MemberState, daemon: Daemon): voi
   schedule(world, timing.readyMs, { kind: 'ready', member: member.name, pid: daemon.pid });
 }
 
-/** An aligned member tells its peers, and those that wait look again at once. */
-function notifyWaiting(world: World, member: MemberState): void {
+/** A member that has passed the version check notifies its peers, and waiting peers check again immediately. */
+function notifyWaiting(world: World, member: SimulatedMember): void {
   if (member.faults.partitioned) return;
   for (const other of world.state.members) {
     if (other.daemon?.phase !== 'waiting' || other.faults.partitioned) continue;
@@ -136,28 +146,28 @@ function notifyWaiting(world: World, member: MemberState): void {
   }
 }
 
-function failStart(world: World, member: MemberState, daemon: Daemon, text: string): void {
-  log(world, member, 'error', startFailedText(requireBuild(world.state, daemon.revision)), { err: text });
-  journal(world, member, 'lxd.daemon', daemon.pid, `Error: ${text}`);
+function failStart(world: World, member: SimulatedMember, daemon: Daemon, text: string): void {
+  logFromLxd(world, member, 'error', formatStartFailedError(requireBuild(world.state, daemon.revision)), { err: text });
+  writeJournal(world, member, 'lxd.daemon', daemon.pid, `Error: ${text}`);
   beginExit(world, member, daemon, 1, world.timing.failMs);
 }
 
-function beginExit(world: World, member: MemberState, daemon: Daemon, code: number, afterMs: number): void {
+function beginExit(world: World, member: SimulatedMember, daemon: Daemon, code: number, afterMs: number): void {
   daemon.phase = 'stopping';
   dumpDatabase(world, member);
   schedule(world, afterMs, { kind: 'exit', member: member.name, pid: daemon.pid, code });
 }
 
-/** Only voters dump the database on their way out; without a leader the dump is cut to nothing. */
-function dumpDatabase(world: World, member: MemberState): void {
+/** Only voters dump the database when they exit. Without a leader, the dump is truncated to an empty file. */
+function dumpDatabase(world: World, member: SimulatedMember): void {
   if (member.role !== 'voter') return;
   const { state } = world;
-  const file = `${DATABASE}/global/db.bin`;
+  const file = `${DATABASE_DIR}/global/db.bin`;
   const rows = state.leader === null ? '' : JSON.stringify(state.database);
   world.disk(member).write(file, rows);
 }
 
-export function onReady(world: World, member: MemberState, daemon: Daemon): void {
+export function onReady(world: World, member: SimulatedMember, daemon: Daemon): void {
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   daemon.wasReady = true;
@@ -166,26 +176,26 @@ export function onReady(world: World, member: MemberState, daemon: Daemon): void
     startInstance(world, member, instance);
     recordImpact(world, member, `instance-started ${instance.name}`);
   }
-  if (world.state.leader === member.name) beat(world);
+  if (world.state.leader === member.name) runHeartbeat(world);
   const [signal] = daemon.queued.splice(0);
   if (signal !== undefined) signalDaemon(world, member, signal);
 }
 
-function startInstance(world: World, member: MemberState, instance: Instance): void {
-  const pid = newRecordPid(world);
+function startInstance(world: World, member: SimulatedMember, instance: Instance): void {
+  const pid = allocateRecordPid(world);
   instance.pid = pid;
   if (instance.kind === 'container') instance.lxcfs = member.lxcfsPid;
   world.processes.addRecord(member, pid, instanceCmdline(instance));
 }
 
-/** They end here and LXD does not start them again on this member. */
-export function evacuateInstances(world: World, member: MemberState): void {
+/** Stops the member's instances and prevents LXD from starting them on this member again. */
+export function evacuateInstances(world: World, member: SimulatedMember): void {
   endInstances(world, member);
   for (const instance of member.instances) instance.autostart = false;
 }
 
-/** Returns those that ran. */
-function endInstances(world: World, member: MemberState): readonly Instance[] {
+/** Stops all instances and returns those that were running. */
+function endInstances(world: World, member: SimulatedMember): readonly Instance[] {
   const running = member.instances.filter((instance) => instance.pid !== null);
   changeLxcfs(world, member, () => {
     for (const instance of running) {
@@ -196,17 +206,18 @@ function endInstances(world: World, member: MemberState): readonly Instance[] {
   return running;
 }
 
-function stopInstances(world: World, member: MemberState): void {
+function stopInstances(world: World, member: SimulatedMember): void {
   const stopped = endInstances(world, member);
   for (const instance of stopped) instance.autostart = true;
   recordImpact(world, member, `instances-stopped ${stopped.map((instance) => instance.name).join(' ') || '-'}`);
 }
 
 /**
- * SIGTERM ends a serving daemon and leaves instances; SIGPWR shuts them down first. Before the fix a daemon that is not ready
- * keeps the signal until it is; with the fix it ends at once and touches nothing.
+ * SIGTERM stops an online daemon and leaves its instances running, while SIGPWR shuts them down first. Without the
+ * upstream fix, a daemon that is not ready defers the signal until it is ready. With the fix, it exits immediately and
+ * changes nothing.
  */
-export function signalDaemon(world: World, member: MemberState, signal: DaemonSignal): void {
+export function signalDaemon(world: World, member: SimulatedMember, signal: DaemonSignal): void {
   const { daemon } = member;
   if (daemon === null || daemon.phase === 'stopping') return;
   const { timing, state } = world;
@@ -226,9 +237,9 @@ export function signalDaemon(world: World, member: MemberState, signal: DaemonSi
   beginExit(world, member, daemon, 0, timing.cleanExitMs + (signal === 'PWR' ? timing.instanceStopMs : 0));
 }
 
-/** The process is gone, by its own exit or by SIGKILL: its node with it, and a transaction that it held. */
-export function forgetDaemon(world: World, member: MemberState): void {
+/** Clears a daemon that has exited or was killed, along with its dqlite node and any transaction that it held. */
+export function clearDaemon(world: World, member: SimulatedMember): void {
   if (member.daemon !== null && world.state.transaction?.pid === member.daemon.pid) world.state.transaction = null;
   member.daemon = null;
-  reviewLeader(world);
+  updateLeader(world);
 }

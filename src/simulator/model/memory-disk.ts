@@ -1,13 +1,19 @@
-/** A member's files in memory: for a history that is played before anything is written, and for tests. */
+/**
+ * An in-memory disk for a member, used in tests and to play a scenario's history before anything is written to the
+ * host.
+ */
 import type { Build } from './types.ts';
 import type { MemberDisk } from './world.ts';
 
 export interface MemoryDisk extends MemberDisk {
-  /** Everything that was done, done again on another disk, with the times of then: whoever looks takes the newest copy of a table. */
+  /**
+   * Copies everything to another disk. Modification times are preserved, because Lockstep uses the newest on-disk copy
+   * of a table.
+   */
   copyTo(other: MemberDisk): void;
 }
 
-export function makeMemoryDisk(nowMs: () => number): MemoryDisk {
+export function createMemoryDisk(nowMs: () => number): MemoryDisk {
   const files = new Map<string, string>();
   const writtenAt = new Map<string, number>();
   const put = (path: string, text: string): void => {

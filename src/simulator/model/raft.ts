@@ -1,75 +1,86 @@
 /**
- * Leadership of the simulated dqlite cluster and its heartbeats. A majority of voters must have its node up, whatever their
- * daemons do; a leader that goes is replaced after an election. Heartbeats need a leader whose daemon is past its own check.
+ * Leader election and heartbeats of the simulated dqlite cluster. Quorum requires the dqlite nodes of a majority of
+ * voters to be up, whatever the phase of their daemons. A lost leader is replaced by an election. Heartbeats require a
+ * leader whose daemon has completed its startup check.
  */
-import { mapNodes, nodesOf } from './tables.ts';
-import type { ClusterState, MemberState } from './types.ts';
-import { chance, log, requireBuild, schedule } from './world.ts';
+import { mapNodes, listNodeRows } from './tables.ts';
+import type { SimulatedCluster, SimulatedMember } from './types.ts';
+import { nextRandomInt, logFromLxd, requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
-import { heartbeatText, outOfDateText } from './log-texts.ts';
+import { formatHeartbeatTime, formatOutOfDateWarning } from './log-texts.ts';
 
-function nodeIsUp(member: MemberState): boolean {
+function nodeIsUp(member: SimulatedMember): boolean {
   return member.daemon?.dqliteUp === true && !member.faults.partitioned;
 }
 
-function hasMajority(state: ClusterState): boolean {
+function hasQuorum(state: SimulatedCluster): boolean {
   const voters = state.members.filter((member) => member.role === 'voter');
   return voters.filter(nodeIsUp).length * 2 > voters.length;
 }
 
-/** Whether this member can read and write the global database now. */
-export function canWrite(state: ClusterState, member: MemberState): boolean {
-  return state.leader !== null && !member.faults.partitioned && hasMajority(state);
+/** Returns whether the member can currently read and write the global database. */
+export function canWrite(state: SimulatedCluster, member: SimulatedMember): boolean {
+  return state.leader !== null && !member.faults.partitioned && hasQuorum(state);
 }
 
-/** To be called whenever a node comes up or goes. */
-export function reviewLeader(world: World): void {
+/**
+ * Drops a leader that is down or has lost quorum, and schedules an election if needed. Call this whenever a dqlite node
+ * starts or stops.
+ */
+export function updateLeader(world: World): void {
   const { state } = world;
   const leader = state.members.find((member) => member.name === state.leader);
-  if (leader === undefined || !nodeIsUp(leader) || !hasMajority(state)) state.leader = null;
-  if (state.leader !== null || !hasMajority(state)) return;
+  if (leader === undefined || !nodeIsUp(leader) || !hasQuorum(state)) state.leader = null;
+  if (state.leader !== null || !hasQuorum(state)) return;
   if (!state.agenda.some((entry) => entry.what.kind === 'elect'))
     schedule(world, world.timing.electionMs, { kind: 'elect' });
 }
 
-/** The voter that has been up longest: it has the longest log. */
-export function elect(world: World): void {
+/** Elects the voter that has been up the longest, because it has the longest Raft log. */
+export function electLeader(world: World): void {
   const { state } = world;
-  if (state.leader !== null || !hasMajority(state)) return;
+  if (state.leader !== null || !hasQuorum(state)) return;
   const [first] = state.members
     .filter((member) => member.role === 'voter' && nodeIsUp(member))
     .sort((a, b) => (a.daemon?.startedAt ?? 0) - (b.daemon?.startedAt ?? 0));
   state.leader = first?.name ?? null;
 }
 
-function answersHeartbeats(member: MemberState): boolean {
+function answersHeartbeats(member: SimulatedMember): boolean {
   const phase = member.daemon?.phase;
   return !member.faults.partitioned && (phase === 'serving' || phase === 'waiting' || phase === 'aligned');
 }
 
-/** One round: every member that answers gets the moment into its row; serving members look whether they are out of date. */
-export function beat(world: World): void {
+/**
+ * Runs one heartbeat round: updates the heartbeat time of every responding member, and has online members check whether
+ * they are out of date.
+ */
+export function runHeartbeat(world: World): void {
   const { state } = world;
   const leader = state.members.find((member) => member.name === state.leader);
   if (leader === undefined || !answersHeartbeats(leader) || state.transaction !== null) return;
   const answering = new Set(state.members.filter(answersHeartbeats).map((member) => member.address));
-  const at = heartbeatText(state.now + leader.faults.clockOffsetMs);
+  const at = formatHeartbeatTime(state.now + leader.faults.clockOffsetMs);
   state.database = mapNodes(state.database, (row) =>
     answering.has(String(row['address'])) ? { ...row, heartbeat: at } : row,
   );
   for (const member of state.members) {
-    if (member.daemon?.phase === 'serving' && answersHeartbeats(member)) lookOutOfDate(world, member);
+    if (member.daemon?.phase === 'serving' && answersHeartbeats(member)) checkOutOfDate(world, member);
   }
 }
 
-/** LXD compares rows, evacuated ones too, not binaries; then it refreshes its own snap, held or not. */
-function lookOutOfDate(world: World, member: MemberState): void {
+/**
+ * LXD compares the rows in the nodes table, including those of evacuated members, rather than the binaries. A member
+ * that is behind refreshes its own snap, even if refreshes are held.
+ */
+function checkOutOfDate(world: World, member: SimulatedMember): void {
   const { state } = world;
-  const rows = nodesOf(state.database);
-  const own = rows.find((row) => row.address === member.address);
-  if (own === undefined || !rows.some((row) => row.schema > own.schema || row.extensions > own.extensions)) return;
+  const rows = listNodeRows(state.database);
+  const ownRow = rows.find((row) => row.address === member.address);
+  if (ownRow === undefined || !rows.some((row) => row.schema > ownRow.schema || row.extensions > ownRow.extensions))
+    return;
   if (state.now - member.lastOutOfDateAt < world.timing.outOfDateMs * 2) return;
   member.lastOutOfDateAt = state.now;
-  log(world, member, 'warning', outOfDateText(requireBuild(state, member.revision)));
-  schedule(world, chance(world, world.timing.outOfDateMs), { kind: 'auto-refresh', member: member.name });
+  logFromLxd(world, member, 'warning', formatOutOfDateWarning(requireBuild(state, member.revision)));
+  schedule(world, nextRandomInt(world, world.timing.outOfDateMs), { kind: 'auto-refresh', member: member.name });
 }

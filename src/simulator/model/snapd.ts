@@ -1,23 +1,24 @@
 /**
- * The member's snapd: changes that run step by step, one at a time, with the blocking of the real one. A start or a refresh ends
- * in the snap's activation, a call to `/1.0`, which hangs for as long as the daemon waits or has no leader.
+ * A member's simulated snapd. Changes run one at a time, step by step, and block where real ones do. A start or refresh
+ * ends with the snap's activation, a request to `/1.0` that hangs while the daemon waits for other members or has no
+ * leader.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { Change, ChangeStep, MemberState } from './types.ts';
+import type { Change, ChangeStep, SimulatedMember } from './types.ts';
 import { reloadUnit, startSockets, startUnit, stopSockets, stopUnit } from './unit.ts';
 import { requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
 
 const POLL_MS = 100;
-/** A new change stands there as `Do` for so long before anything of it begins. */
-const BEGIN_MS = 300;
+/** How long a new change stays in status `Do` before its first step starts. */
+const START_DELAY_MS = 300;
 
 export const START_STEPS: readonly ChangeStep[] = [{ kind: 'start' }, { kind: 'activate' }];
 
-/** snapd keeps so many revisions of a snap on Ubuntu. */
-const KEPT_REVISIONS = 2;
+/** The number of revisions of a snap that snapd retains on Ubuntu. */
+const RETAINED_REVISIONS = 2;
 
-export function refreshSteps(
+export function buildRefreshSteps(
   revision: string,
   { cohort, ignoreRunning = false }: { readonly cohort?: boolean | undefined; readonly ignoreRunning?: boolean } = {},
 ): readonly ChangeStep[] {
@@ -30,16 +31,16 @@ export function refreshSteps(
   ];
 }
 
-export function isOpen(change: Change): boolean {
+export function isChangeInProgress(change: Change): boolean {
   return change.status === 'Doing' || change.status === 'Abort';
 }
 
-export function changeInProgress(member: MemberState): Change | null {
-  return member.changes.find(isOpen) ?? null;
+export function findChangeInProgress(member: SimulatedMember): Change | null {
+  return member.changes.find(isChangeInProgress) ?? null;
 }
 
-/** Sessions that keep a snap from being replaced, in snapd's words; null when there are none. */
-export function runningAppsText({ host }: MemberState): string | null {
+/** Returns snapd's error message about open sessions that prevent replacing the snap, or null if there are none. */
+export function formatRunningAppsError({ host }: SimulatedMember): string | null {
   if (host.sessions.length === 0) return null;
   const apps = [...new Set(host.sessions.map(({ app }) => app))].sort().join(', ');
   return `snap "lxd" has running apps (${apps}), pids: ${host.sessions.map(({ pid }) => pid).join(',')}`;
@@ -47,7 +48,7 @@ export function runningAppsText({ host }: MemberState): string | null {
 
 export function addChange(
   world: World,
-  member: MemberState,
+  member: SimulatedMember,
   change: { readonly kind: string; readonly summary: string; readonly steps: readonly ChangeStep[] },
 ): Change {
   const id = String(member.changes.length + 1);
@@ -63,14 +64,14 @@ export function addChange(
     begun: false,
   };
   member.changes.push(added);
-  schedule(world, BEGIN_MS, { kind: 'change', member: member.name, id });
+  schedule(world, START_DELAY_MS, { kind: 'change', member: member.name, id });
   return added;
 }
 
-/** A hold is on record as a change that is over at once, and no other change is in its way. */
-export function addEnded(
+/** Records a change that completes immediately, such as a hold. Other changes in progress do not block it. */
+export function addCompletedChange(
   world: World,
-  member: MemberState,
+  member: SimulatedMember,
   change: { readonly kind: string; readonly summary: string },
 ): void {
   const { now } = world.state;
@@ -87,22 +88,22 @@ export function addEnded(
   member.changes.push({ ...change, ...ended, id, steps: [] });
 }
 
-export function onChange(world: World, member: MemberState, id: string): void {
+export function onChange(world: World, member: SimulatedMember, id: string): void {
   const change = member.changes.find((one) => one.id === id);
-  if (change === undefined || !isOpen(change)) return;
+  if (change === undefined || !isChangeInProgress(change)) return;
   const step = change.steps[change.step];
   if (step === undefined) {
-    endChange(world, member, change);
+    finishChange(world, member, change);
     return;
   }
-  const again = { kind: 'change', member: member.name, id } as const;
+  const nextEvent = { kind: 'change', member: member.name, id } as const;
   if (!change.begun) {
     change.begun = true;
     change.begunAt = world.state.now;
     beginStep(world, member, change, step);
     if (change.problem !== undefined && !change.undoing) {
       undo(change);
-      schedule(world, 0, again);
+      schedule(world, 0, nextEvent);
       return;
     }
   }
@@ -110,11 +111,11 @@ export function onChange(world: World, member: MemberState, id: string): void {
     change.step += 1;
     change.begun = false;
     if (change.status === 'Abort' && !change.undoing) undo(change);
-    schedule(world, 0, again);
-  } else if (step.kind !== 'stuck') schedule(world, POLL_MS, again);
+    schedule(world, 0, nextEvent);
+  } else if (step.kind !== 'stuck') schedule(world, POLL_MS, nextEvent);
 }
 
-function endChange(world: World, member: MemberState, change: Change): void {
+function finishChange(world: World, member: SimulatedMember, change: Change): void {
   if (!change.undoing) {
     change.status = 'Done';
     if (change.before !== null) dropOldRevisions(world, member, change.before);
@@ -122,40 +123,40 @@ function endChange(world: World, member: MemberState, change: Change): void {
   change.ready = world.state.now;
 }
 
-function dropOldRevisions(world: World, member: MemberState, before: string): void {
-  const others = member.installed.filter((revision) => revision !== member.revision && revision !== before);
-  const kept = [...new Set([member.revision, before, ...others.reverse()])].slice(0, KEPT_REVISIONS);
+function dropOldRevisions(world: World, member: SimulatedMember, previousRevision: string): void {
+  const others = member.installed.filter((revision) => revision !== member.revision && revision !== previousRevision);
+  const retained = [...new Set([member.revision, previousRevision, ...others.reverse()])].slice(0, RETAINED_REVISIONS);
   for (const revision of member.installed) {
-    if (!kept.includes(revision)) world.disk(member).uninstall(requireBuild(world.state, revision));
+    if (!retained.includes(revision)) world.disk(member).uninstall(requireBuild(world.state, revision));
   }
-  member.installed = member.installed.filter((revision) => kept.includes(revision));
+  member.installed = member.installed.filter((revision) => retained.includes(revision));
 }
 
-/** What is left of a change puts everything back that it did. */
+/** Replaces the remaining steps of a change with steps that undo what it has done. */
 function undo(change: Change): void {
   const done = change.steps.slice(0, change.step + (change.begun ? 1 : 0));
   const isStopped = done.some(({ kind }) => kind === 'stop');
-  const back =
+  const undoSteps =
     change.before === null
       ? isStopped
         ? START_STEPS
         : []
-      : refreshSteps(change.before, { cohort: change.cohortBefore, ignoreRunning: true });
-  change.steps = [...done, ...back];
+      : buildRefreshSteps(change.before, { cohort: change.cohortBefore, ignoreRunning: true });
+  change.steps = [...done, ...undoSteps];
   change.step = done.length;
   change.undoing = true;
   change.begun = false;
 }
 
-/** `snap abort`: takes effect when the step under way ends. A download ends at once. */
-export function abortChange(world: World, member: MemberState, change: Change): void {
+/** Simulates `snap abort`, which takes effect when the current step finishes. A download is aborted immediately. */
+export function abortChange(world: World, member: SimulatedMember, change: Change): void {
   change.status = 'Abort';
   if (change.steps[change.step]?.kind !== 'stuck') return;
   undo(change);
   schedule(world, 0, { kind: 'change', member: member.name, id: change.id });
 }
 
-function beginStep(world: World, member: MemberState, change: Change, step: ChangeStep): void {
+function beginStep(world: World, member: SimulatedMember, change: Change, step: ChangeStep): void {
   switch (step.kind) {
     case 'stop':
       stopSockets(member, 'remove');
@@ -163,7 +164,7 @@ function beginStep(world: World, member: MemberState, change: Change, step: Chan
       stopUnit(world, member, change.kind);
       return;
     case 'unlink': {
-      const running = step.ignoreRunning ? null : runningAppsText(member);
+      const running = step.ignoreRunning ? null : formatRunningAppsError(member);
       if (running !== null) change.problem = `- Make current revision for snap "lxd" unavailable (${running})`;
       return;
     }
@@ -193,22 +194,22 @@ function beginStep(world: World, member: MemberState, change: Change, step: Chan
   }
 }
 
-/** The change whose activation waits for LXD; null when none does. */
-export function activating(member: MemberState): Change | null {
-  const change = changeInProgress(member);
+/** Returns the change whose activation step is waiting for LXD, or null if there is none. */
+export function findActivatingChange(member: SimulatedMember): Change | null {
+  const change = findChangeInProgress(member);
   return change !== null && change.begun && change.steps[change.step]?.kind === 'activate' ? change : null;
 }
 
-/** `systemctl stop` of the activation: that task fails, and snapd puts the revision of before back. */
-export function stopActivation(member: MemberState): void {
-  const change = activating(member);
+/** Simulates `systemctl stop` on the activation service: the task fails, and snapd restores the previous revision. */
+export function stopActivation(member: SimulatedMember): void {
+  const change = findActivatingChange(member);
   if (change === null || change.undoing) return;
   change.problem = '- Start snap "lxd" services (canceled)';
   undo(change);
 }
 
-/** Make a revision the current one; the one before stays installed. */
-export function linkRevision(world: World, member: MemberState, revision: string): void {
+/** Makes a revision the current one. The previous revision stays installed. */
+export function linkRevision(world: World, member: SimulatedMember, revision: string): void {
   member.revision = revision;
   if (!member.installed.includes(revision)) member.installed.push(revision);
   const disk = world.disk(member);
@@ -216,7 +217,7 @@ export function linkRevision(world: World, member: MemberState, revision: string
   disk.link('snap/lxd/current', revision);
 }
 
-function stepIsDone(world: World, member: MemberState, change: Change, step: ChangeStep): boolean {
+function stepIsDone(world: World, member: SimulatedMember, change: Change, step: ChangeStep): boolean {
   switch (step.kind) {
     case 'stop':
       return member.unit.stop === null && member.daemon === null;

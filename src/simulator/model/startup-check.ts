@@ -1,27 +1,28 @@
 /**
- * LXD's start-up check as one pure function: what `Schema.Ensure` does inside its transaction, in its order: patch file, own
- * row, comparison row by row in table order, schema updates. Owns the decision; `daemon.ts` owns when it runs, whether the
- * commit gets through, and the removal of the file, which happens inside the transaction and so survives a rollback.
+ * LXD's startup check as a pure function. It follows what `Schema.Ensure` does in its transaction, in order: run the
+ * patch file, update the member's own row, compare the rows in table order, and apply schema updates. `daemon.ts`
+ * decides when the check runs and whether the commit succeeds. It also removes the patch file, which happens during the
+ * transaction and is not undone by a rollback.
  */
-import { runSql, SqlError, type SqlDatabase } from './sql.ts';
-import { mapNodes, nodesOf, schemaOf } from './tables.ts';
-import type { Build, CheckOutcome } from './types.ts';
-import { behindText, inconsistentText } from './log-texts.ts';
+import { executeSql, SqlError, type SqlDatabase } from './sql.ts';
+import { mapNodes, listNodeRows, getSchemaVersion } from './tables.ts';
+import type { Build, StartupOutcome } from './types.ts';
+import { formatBehindError, formatInconsistentError } from './log-texts.ts';
 
-export interface CheckInput {
+export interface StartupCheckInput {
   readonly database: SqlDatabase;
   readonly build: Build;
   readonly address: string;
-  /** Content of `patch.global.sql`, null without one. */
+  /** The contents of `patch.global.sql`, or null if there is no such file. */
   readonly patch: string | null;
-  /** As the member's own log would name the file. */
+  /** The path of the patch file as it would appear in the member's log. */
   readonly patchPath: string;
   readonly nowMs: number;
 }
 
-export interface Checked {
-  readonly outcome: CheckOutcome;
-  /** The patch ran and its file is removed, whatever becomes of the transaction. */
+export interface StartupCheckResult {
+  readonly outcome: StartupOutcome;
+  /** Whether the patch ran. If so, its file is removed even if the transaction is rolled back. */
   readonly patchConsumed: boolean;
 }
 
@@ -39,11 +40,11 @@ function compareVersions(own: Version, other: Version): Comparison {
   return 'inconsistent';
 }
 
-export function runStartupCheck(input: CheckInput): Checked {
+export function runStartupCheck(input: StartupCheckInput): StartupCheckResult {
   let { database } = input;
   if (input.patch !== null) {
     try {
-      database = runSql(database, input.patch, input.nowMs).database;
+      database = executeSql(database, input.patch, input.nowMs).database;
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       const cause = `failed to execute queries from ${input.patchPath}: ${error.message}`;
@@ -53,33 +54,33 @@ export function runStartupCheck(input: CheckInput): Checked {
   return { outcome: compareRows(input, database), patchConsumed: input.patch !== null };
 }
 
-function compareRows(input: CheckInput, patched: SqlDatabase): CheckOutcome {
+function compareRows(input: StartupCheckInput, patched: SqlDatabase): StartupOutcome {
   const { build, address } = input;
-  const mine = nodesOf(patched).filter((row) => row.address === address).length;
-  if (mine !== 1) return { kind: 'fatal', cause: `updated ${String(mine)} rows instead of 1` };
+  const ownRowCount = listNodeRows(patched).filter((row) => row.address === address).length;
+  if (ownRowCount !== 1) return { kind: 'fatal', cause: `updated ${String(ownRowCount)} rows instead of 1` };
   const database = mapNodes(patched, (row) =>
     row['address'] === address ? { ...row, schema: build.schema, api_extensions: build.extensions } : row,
   );
-  const decisive = nodesOf(database)
+  const decisive = listNodeRows(database)
     .filter((row) => row.state === 0)
     .map((row) => compareVersions(build, row))
     .find((comparison) => comparison !== 'equal');
-  if (decisive === 'inconsistent') return { kind: 'fatal', cause: inconsistentText(build) };
+  if (decisive === 'inconsistent') return { kind: 'fatal', cause: formatInconsistentError(build) };
   if (decisive === 'ahead') return { kind: 'wait', database, direction: 'ahead' };
   if (decisive === 'behind') {
     if (build.hasFix) return { kind: 'wait', database, direction: 'behind' };
-    return { kind: 'fatal', cause: behindText(build) };
+    return { kind: 'fatal', cause: formatBehindError(build) };
   }
   return applyUpdates(build, database, input.nowMs);
 }
 
-function applyUpdates(build: Build, database: SqlDatabase, nowMs: number): CheckOutcome {
-  const current = schemaOf(database);
+function applyUpdates(build: Build, database: SqlDatabase, nowMs: number): StartupOutcome {
+  const current = getSchemaVersion(database);
   if (current > build.schema) {
     const cause = `schema version '${String(current)}' is more recent than expected '${String(build.schema)}'`;
     return { kind: 'fatal', cause };
   }
   if (current === build.schema) return { kind: 'aligned', database };
   const sql = `INSERT INTO schema (version, updated_at) VALUES (${String(build.schema)}, ${String(Math.floor(nowMs / 1000))})`;
-  return { kind: 'aligned', database: runSql(database, sql, nowMs).database };
+  return { kind: 'aligned', database: executeSql(database, sql, nowMs).database };
 }

@@ -1,18 +1,19 @@
 /**
- * The tables of LXD's two databases that matter here, and typed access to `nodes`. Columns are those of 5.0 to 6.9.
+ * The relevant tables of LXD's global and local databases, with typed access to `nodes`. The columns are those of LXD
+ * 5.0 to 6.9.
  */
 import type { SqlDatabase, SqlRow, SqlTable } from './sql.ts';
-import { heartbeatText } from './log-texts.ts';
+import { formatHeartbeatTime } from './log-texts.ts';
 
-export interface NodeRow {
+export interface SimulatedNodeRow {
   readonly id: number;
   readonly name: string;
   readonly address: string;
   readonly schema: number;
   readonly extensions: number;
-  /** ms since the epoch. */
+  /** The time of the last heartbeat, in ms since the epoch. */
   readonly heartbeat: number;
-  /** 0 created, 1 pending, 2 evacuated. */
+  /** The member state: 0 created, 1 pending, 2 evacuated. */
   readonly state: number;
 }
 
@@ -33,7 +34,7 @@ function table(columns: readonly string[], rows: readonly SqlRow[], key: string 
   return { columns, rows, key };
 }
 
-export function makeGlobalDatabase(nodes: readonly NodeRow[], schema: number, nowMs: number): SqlDatabase {
+export function createGlobalDatabase(nodes: readonly SimulatedNodeRow[], schema: number, nowMs: number): SqlDatabase {
   const at = Math.floor(nowMs / 1000);
   return {
     nodes: table(
@@ -45,7 +46,7 @@ export function makeGlobalDatabase(nodes: readonly NodeRow[], schema: number, no
         address: node.address,
         schema: node.schema,
         api_extensions: node.extensions,
-        heartbeat: heartbeatText(node.heartbeat),
+        heartbeat: formatHeartbeatTime(node.heartbeat),
         state: node.state,
         arch: 2,
         failure_domain_id: null,
@@ -66,12 +67,12 @@ export function makeGlobalDatabase(nodes: readonly NodeRow[], schema: number, no
 export interface RaftRow {
   readonly id: number;
   readonly address: string;
-  /** 0 voter, 1 stand-by, 2 spare. */
+  /** The dqlite role: 0 voter, 1 stand-by, 2 spare. */
   readonly role: number;
   readonly name: string;
 }
 
-export function makeLocalDatabase(
+export function createLocalDatabase(
   raft: readonly RaftRow[],
   address: string,
   schema: number,
@@ -97,7 +98,7 @@ export function makeLocalDatabase(
   };
 }
 
-export function nodesOf(database: SqlDatabase): readonly NodeRow[] {
+export function listNodeRows(database: SqlDatabase): readonly SimulatedNodeRow[] {
   return (database['nodes']?.rows ?? []).map((row) => ({
     id: Number(row['id']),
     name: String(row['name']),
@@ -109,19 +110,22 @@ export function nodesOf(database: SqlDatabase): readonly NodeRow[] {
   }));
 }
 
-/** The same database with the rows that `change` gives; it gets and returns raw columns. */
+/**
+ * Returns a copy of the database with `change` applied to each row of the nodes table. `change` works with raw column
+ * names.
+ */
 export function mapNodes(database: SqlDatabase, change: (row: SqlRow) => SqlRow): SqlDatabase {
   const nodes = database['nodes'];
   if (nodes === undefined) return database;
   return { ...database, nodes: { ...nodes, rows: nodes.rows.map(change) } };
 }
 
-/** Highest version in the `schema` table. */
-export function schemaOf(database: SqlDatabase): number {
+/** Returns the highest version in the `schema` table. */
+export function getSchemaVersion(database: SqlDatabase): number {
   return Math.max(0, ...(database['schema']?.rows ?? []).map((row) => Number(row['version'])));
 }
 
-export function configOf(database: SqlDatabase, key: string): string | null {
+export function getConfigValue(database: SqlDatabase, key: string): string | null {
   const row = database['config']?.rows.find((one) => one['key'] === key);
   const value = row?.['value'];
   return value === undefined || value === null ? null : String(value);

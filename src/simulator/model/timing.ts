@@ -1,35 +1,38 @@
 /**
- * How long things take in the simulation, in ms. Start-up and restart are those of a small real cluster; the two waits of the
- * snap's stop script (5 and 9 minutes on a real host) are shortened, and so is nothing else.
+ * Durations in the simulation, in ms. Startup and restart times are those of a small real cluster. Only the two waits
+ * in the snap's stop script (5 and 9 minutes on a real host) are shortened.
  */
 export interface Timing {
-  /** Process start to answering on the unix socket. */
+  /** The time from process start until the daemon answers on its Unix socket. */
   readonly listenMs: number;
-  /** Process start to the first look for a leader; a pseudo-random part of `jitterMs` comes on top. */
+  /**
+   * The time from process start until the first attempt to find a leader. A pseudo-random delay of up to `jitterMs` is
+   * added.
+   */
   readonly connectMs: number;
   readonly jitterMs: number;
   readonly retryMs: number;
   readonly electionMs: number;
   readonly transactionMs: number;
-  /** Check passed to ready. */
+  /** The time from a passed startup check until the daemon is ready. */
   readonly readyMs: number;
-  /** Failed check to exit. */
+  /** The time from a failed startup check until the daemon exits. */
   readonly failMs: number;
   readonly cleanExitMs: number;
   readonly instanceStopMs: number;
-  /** systemd's RestartSec plus the start script. */
+  /** systemd's RestartSec plus the run time of the snap's start script. */
   readonly restartMs: number;
   readonly recheckMs: number;
   readonly heartbeatMs: number;
   readonly offlineMs: number;
   readonly stopShutdownMs: number;
   readonly stopRefreshMs: number;
-  /** systemd's start limit, or null: a real daemon's start takes long enough to stay below it. */
+  /** systemd's start rate limit, or null for none. A real daemon starts slowly enough to stay below the limit. */
   readonly startLimit: { readonly starts: number; readonly withinMs: number } | null;
   readonly outOfDateMs: number;
-  /** What snapd does between the stop of LXD and its start. */
+  /** The duration of snapd's work between stopping and starting LXD. */
   readonly copyMs: number;
-  /** A whole snap from the store. */
+  /** The time to download a whole snap from the snap store. */
   readonly downloadMs: number;
 }
 

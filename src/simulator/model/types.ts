@@ -1,28 +1,35 @@
 /**
- * State of a simulated cluster: plain values that can be written as JSON and read back. Owns the shapes; the other files of
- * this folder change them. Times are ms since the epoch on the simulation's own clock, which is true time for every member.
+ * The state of a simulated cluster, as plain values that can be saved as JSON. The other files in this folder modify
+ * it. Times are ms since the epoch on the simulation's clock, without any member's clock offset.
  */
 import type { SqlDatabase } from './sql.ts';
 
-/** One build of the snap. */
+/** One build of the LXD snap. */
 export interface Build {
   readonly revision: string;
-  /** The word that `snap list` prints. */
+  /** The version string that `snap list` prints. */
   readonly version: string;
-  /** Release whose words and lists it has. */
+  /** The LXD release whose messages and API extensions the build has. */
   readonly release: string;
   readonly extensions: number;
   readonly schema: number;
   readonly localSchema: number;
-  /** Waits in both directions and takes signals while it waits (canonical/lxd#15314, #15436). */
+  /**
+   * Whether the build has the upstream fix (canonical/lxd#15314, #15436): the daemon waits whether it is ahead or
+   * behind, and handles signals while it waits.
+   */
   readonly hasFix: boolean;
 }
 
 export type DaemonSignal = 'TERM' | 'PWR';
 
 /**
- * `starting` has no leader yet or has not looked; `checking` holds the transaction; `waiting` is ahead (or, with the fix,
- * behind); `aligned` passed the check and gets ready; `stopping` is on its way out.
+ * `starting`: has not found a leader yet.
+ * `checking`: holds the startup transaction.
+ * `waiting`: is ahead of other members or, with the upstream fix, behind them.
+ * `aligned`: has passed the startup check and is becoming ready.
+ * `serving`: is online.
+ * `stopping`: is shutting down.
  */
 type DaemonPhase = 'starting' | 'checking' | 'waiting' | 'aligned' | 'serving' | 'stopping';
 
@@ -31,21 +38,21 @@ export interface Daemon {
   readonly revision: string;
   readonly startedAt: number;
   phase: DaemonPhase;
-  /** The unix socket is answered from here on, and the dqlite node is up. */
+  /** Whether the daemon answers on its Unix socket. The dqlite node comes up at the same time. */
   listening: boolean;
   dqliteUp: boolean;
   attempts: number;
-  /** Signals that a not-ready daemon before the fix keeps for the moment when it is ready. */
+  /** Deferred signals. A daemon without the upstream fix handles signals only once it is ready. */
   queued: DaemonSignal[];
-  /** After SIGSTOP: what it would do happens after SIGCONT. */
+  /** Set by SIGSTOP. The daemon's events are postponed until SIGCONT. */
   frozen?: boolean;
-  /** It has passed the check in this life: signals shut instances down. */
+  /** Whether this process has been ready at some point. */
   wasReady: boolean;
 }
 
 export interface StopJob {
   readonly reason: 'host shutdown' | 'snap refresh' | 'reload';
-  /** `script` is the snap's own stop command, `sigterm` systemd's part after it. */
+  /** When the snap's stop script stops waiting and kills the daemon. */
   deadline: number;
   startAfter: boolean;
 }
@@ -56,7 +63,7 @@ interface Unit {
   result: string;
   restarts: number;
   mainPid: number;
-  /** Moments of the last starts, for systemd's start limit. */
+  /** The times of the most recent starts, for systemd's start rate limit. */
   starts: number[];
   stop: StopJob | null;
   changedAt: number;
@@ -65,7 +72,7 @@ interface Unit {
 interface SocketUnit {
   active: boolean;
   enabled: boolean;
-  /** The file outlives the unit. */
+  /** Whether the socket file exists. It can remain after the unit has stopped. */
   file: boolean;
 }
 
@@ -73,67 +80,73 @@ export interface Instance {
   readonly name: string;
   pid: number | null;
   readonly kind: 'container' | 'virtual-machine';
-  /** LXD starts it when it becomes ready: `boot.autostart`, or it ran last. */
+  /**
+   * Whether LXD starts the instance when it becomes ready, because of `boot.autostart` or because it was running
+   * before.
+   */
   autostart: boolean;
-  /** Process that gives a running container its view of memory and load; null once that was ended under it. */
+  /**
+   * The PID of the LXCFS that gives a running container its view of memory and load. Null if that process was killed
+   * while the container ran.
+   */
   lxcfs?: number | null;
 }
 
 export type ChangeStep =
   | { readonly kind: 'stop' }
-  /** Refused while a session is open, with LXD stopped already. */
+  /** Fails if a client session is open. LXD is already stopped at that point. */
   | { readonly kind: 'unlink'; readonly ignoreRunning: boolean }
-  /** Copies data and writes profiles: what lies between stop and start. */
+  /** Stands for snapd's work between stop and start: copying data and writing profiles. */
   | { readonly kind: 'copy' }
-  /** `cohort`: whether the snap is in one afterwards; left as it is where it is not said. */
+  /** `cohort` is whether the snap is in a cohort afterwards. If it is omitted, cohort membership is unchanged. */
   | { readonly kind: 'link'; readonly revision: string; readonly cohort?: boolean | undefined }
   | { readonly kind: 'start' }
   | { readonly kind: 'activate' }
   | { readonly kind: 'reload' }
-  /** Stays until the scenario ends it. */
+  /** A step that never finishes unless the change is aborted. */
   | { readonly kind: 'stuck' };
 
 export interface Change {
   readonly id: string;
   readonly kind: string;
   readonly summary: string;
-  /** `Abort`: somebody asked for its end, and the step under way goes on. */
+  /** `Abort` means that an abort was requested and the current step is still running. */
   status: 'Doing' | 'Abort' | 'Done' | 'Undone' | 'Error';
   readonly spawn: number;
   ready: number | null;
   steps: readonly ChangeStep[];
   step: number;
-  /** The revision that its `link` replaced, and whether the snap was in a cohort. */
+  /** The revision that the `link` step replaced. `cohortBefore` is the cohort membership at that time. */
   before: string | null;
   cohortBefore?: boolean;
-  /** Why a task of it failed. */
+  /** The error message of the task that failed. */
   problem?: string;
-  /** A step failed: what is left of it puts everything back. */
+  /** Whether the change failed or was aborted, so that its remaining steps undo it. */
   undoing: boolean;
-  /** The step under way was begun. */
+  /** Whether the current step has started. */
   begun: boolean;
   begunAt?: number;
 }
 
-/** A shell that a person has open: `lxc` and `lxd` of the snap count as running apps. */
+/** An open client session. snapd counts the snap's `lxc` and `lxd` commands as running apps. */
 export interface Session {
   readonly pid: number;
   readonly app: 'lxc' | 'lxd';
 }
 
-/** An active timer unit. */
+/** An active systemd timer unit. */
 interface Timer {
   readonly unit: string;
-  /** When it elapses; absent in a rehearsal that 0.1.1 saved. */
+  /** When the timer fires. Absent in a state saved by Lockstep 0.1.1. */
   readonly at?: number;
   readonly argv: readonly string[];
 }
 
-/** What a host has beside LXD, as far as an upgrade comes across it. */
+/** The state of a host outside LXD that is relevant to an upgrade. */
 export interface HostState {
-  /** `snap set system …`. */
+  /** The options set with `snap set system …`. */
   settings: Record<string, string>;
-  /** Revisions of files whose assertion snapd was given. */
+  /** The revisions whose assertions were added with `snap ack`. */
   acknowledged: string[];
   sessions: Session[];
   timers: Timer[];
@@ -147,55 +160,55 @@ export interface JournalEntry {
   readonly message: string;
 }
 
-/** What a scenario breaks on a member. */
-interface Faults {
-  /** Cut off from the others and from Lockstep: connections are accepted and never answered. */
+/** The faults that a scenario can inject on a member. */
+interface InjectedFaults {
+  /** The member is cut off from the other members and from Lockstep. Connections are accepted but never answered. */
   partitioned: boolean;
   sudoRefused: boolean;
-  /** The key in known_hosts is another one. */
+  /** The member's host key differs from the one in known_hosts. */
   hostKeyChanged: boolean;
-  /** How late everything starts that comes in over SSH, in ms. */
+  /** The delay before each SSH command starts, in ms. */
   delayMs: number;
-  /** Member's clock minus true time, in ms. */
+  /** The member's clock minus the simulation's clock, in ms. */
   clockOffsetMs: number;
   freeBytes: number;
-  /** How the snap store answers snapd here; `hangs` is a network that swallows packets. */
+  /** How the snap store responds to this member. `hangs` simulates a network that drops packets. */
   store: 'answers' | 'refuses' | 'hangs';
-  /** False: a unit that does not restart a failed daemon. */
+  /** If false, systemd does not restart a failed daemon. */
   restartOnFailure: boolean;
 }
 
-export interface MemberState {
+export interface SimulatedMember {
   readonly name: string;
   readonly address: string;
   readonly role: 'voter' | 'stand-by' | 'spare';
   revision: string;
-  /** Every installed revision. */
+  /** All installed snap revisions. */
   installed: string[];
   tracking: string;
   held: boolean;
   cohort: boolean;
   changes: Change[];
-  /** Daemon that the snap's activation talks to. */
+  /** The PID of the daemon that the snap's activation service is waiting for. */
   activatingPid: number | null;
   unit: Unit;
   socket: SocketUnit;
   userSocket: SocketUnit;
   userDaemonActive: boolean;
   daemon: Daemon | null;
-  /** The newest LXCFS, which the pid file names. */
+  /** The PID of the newest LXCFS, which is the one in the PID file. */
   lxcfsPid: number | null;
   instances: Instance[];
   journal: JournalEntry[];
-  /** What a repair cost: `instances-stopped …`, `lxcfs-died …`, `daemon-killed`. */
+  /** The side effects of a recovery, such as `instances-stopped …`, `lxcfs-died …` and `daemon-killed`. */
   impact: { readonly at: number; readonly event: string }[];
   local: SqlDatabase;
-  faults: Faults;
+  faults: InjectedFaults;
   lastOutOfDateAt: number;
   host: HostState;
 }
 
-export type Happening =
+export type SimulationEvent =
   | { readonly kind: 'listen'; readonly member: string; readonly pid: number }
   | { readonly kind: 'connect'; readonly member: string; readonly pid: number }
   | { readonly kind: 'commit'; readonly member: string; readonly pid: number }
@@ -209,28 +222,28 @@ export type Happening =
   | { readonly kind: 'elect' }
   | { readonly kind: 'heartbeat' };
 
-export interface ClusterState {
+export interface SimulatedCluster {
   now: number;
-  /** State of the pseudo-random numbers: same seed, same history. */
+  /** The state of the pseudo-random generator. The same seed gives the same history. */
   random: number;
   readonly builds: readonly Build[];
-  /** Revision that the tracked channel offers; null: what is installed. */
+  /** The revision in the tracked channel. Null means the same revision as is installed. */
   channelHead: string | null;
-  /** Revisions of other channels. */
+  /** The revision in each of the other channels. */
   channels?: Readonly<Record<string, string>>;
   database: SqlDatabase;
   leader: string | null;
-  /** The one write transaction that may be open. */
-  transaction: { readonly member: string; readonly pid: number; readonly outcome: CheckOutcome } | null;
-  agenda: { readonly at: number; readonly order: number; readonly what: Happening }[];
+  /** The open write transaction, if any. There can be only one at a time. */
+  transaction: { readonly member: string; readonly pid: number; readonly outcome: StartupOutcome } | null;
+  agenda: { readonly at: number; readonly order: number; readonly what: SimulationEvent }[];
   order: number;
   nextPid: number;
-  readonly members: MemberState[];
+  readonly members: SimulatedMember[];
 }
 
-/** What the start-up check came to. `database` is what a commit would make true. */
-export type CheckOutcome =
+/** The outcome of the startup check. `database` is the state that a commit would make permanent. */
+export type StartupOutcome =
   | { readonly kind: 'aligned'; readonly database: SqlDatabase }
   | { readonly kind: 'wait'; readonly database: SqlDatabase; readonly direction: 'ahead' | 'behind' }
-  /** Rolled back; the daemon ends with exit code 1. */
+  /** The transaction is rolled back and the daemon exits with code 1. */
   | { readonly kind: 'fatal'; readonly cause: string };

@@ -1,23 +1,36 @@
 /**
- * The member's systemd as far as the LXD snap's units go: start, restart on failure, the snap's own start and stop scripts with
- * their `state` file, socket activation. Owns what happens around a daemon; LXD's own conduct is in `daemon.ts`.
+ * A member's simulated systemd, limited to the LXD snap's units: start, restart on failure, socket activation, and the
+ * snap's start and stop scripts with their `state` file. The behavior of LXD itself is modeled in `daemon.ts`.
  */
-import { forgetDaemon, signalDaemon, startDaemon } from './daemon.ts';
+import { clearDaemon, signalDaemon, startDaemon } from './daemon.ts';
 import { killLxcfs, startLxcfs } from './lxcfs.ts';
-import type { MemberState, StopJob } from './types.ts';
-import { COMMON, DAEMON_UNIT, journal, newRecordPid, recordImpact, schedule, systemdSays } from './world.ts';
+import type { SimulatedMember, StopJob } from './types.ts';
+import {
+  COMMON_DIR,
+  DAEMON_UNIT,
+  writeJournal,
+  allocateRecordPid,
+  recordImpact,
+  schedule,
+  logFromSystemd,
+} from './world.ts';
 import type { World } from './world.ts';
 
-const STATE_FILE = `${COMMON}/state`;
+const STATE_FILE = `${COMMON_DIR}/state`;
 
-function setUnit(world: World, member: MemberState, active: MemberState['unit']['active'], sub: string): void {
+function setUnitState(
+  world: World,
+  member: SimulatedMember,
+  active: SimulatedMember['unit']['active'],
+  sub: string,
+): void {
   member.unit.active = active;
   member.unit.sub = sub;
   member.unit.changedAt = world.state.now;
 }
 
-/** `systemctl start`, or a connection to the socket. */
-export function startUnit(world: World, member: MemberState): void {
+/** Starts the service, as `systemctl start` or a connection to the socket does. */
+export function startUnit(world: World, member: SimulatedMember): void {
   const { unit } = member;
   if (unit.stop !== null) {
     unit.stop.startAfter = true;
@@ -25,10 +38,10 @@ export function startUnit(world: World, member: MemberState): void {
   }
   if (unit.active === 'active' || unit.active === 'activating') return;
   unit.restarts = 0;
-  launch(world, member);
+  runStartScript(world, member);
 }
 
-function startsTooOften(world: World, member: MemberState): boolean {
+function recordStartAndCheckLimit(world: World, member: SimulatedMember): boolean {
   const limit = world.timing.startLimit;
   if (limit === null) return false;
   const recent = member.unit.starts.filter((at) => world.state.now - at < limit.withinMs);
@@ -36,83 +49,88 @@ function startsTooOften(world: World, member: MemberState): boolean {
   return recent.length >= limit.starts;
 }
 
-/** The snap's start script: it empties `state` first of all. */
-export function launch(world: World, member: MemberState): void {
+/** Simulates the snap's start script, which empties the `state` file before it starts LXD. */
+export function runStartScript(world: World, member: SimulatedMember): void {
   const { unit } = member;
-  if (startsTooOften(world, member)) {
+  if (recordStartAndCheckLimit(world, member)) {
     unit.result = 'start-limit-hit';
-    setUnit(world, member, 'failed', 'failed');
-    systemdSays(world, member, `${DAEMON_UNIT}: Start request repeated too quickly.`);
+    setUnitState(world, member, 'failed', 'failed');
+    logFromSystemd(world, member, `${DAEMON_UNIT}: Start request repeated too quickly.`);
     return;
   }
-  // The start script ends an LXD that it finds.
+  // The start script kills any LXD that is still running.
   if (member.daemon !== null) {
     world.processes.endDaemon(member, member.daemon.pid, 137);
-    forgetDaemon(world, member);
+    clearDaemon(world, member);
   }
-  unit.mainPid = newRecordPid(world);
+  unit.mainPid = allocateRecordPid(world);
   unit.result = 'success';
-  setUnit(world, member, 'active', 'running');
-  systemdSays(world, member, `Started ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  setUnitState(world, member, 'active', 'running');
+  logFromSystemd(world, member, `Started ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
   world.disk(member).write(STATE_FILE, '');
   startLxcfs(world, member);
-  journal(world, member, 'lxd.daemon', unit.mainPid, '=> Starting LXD');
+  writeJournal(world, member, 'lxd.daemon', unit.mainPid, '=> Starting LXD');
   startDaemon(world, member);
 }
 
-/** What the start script does when the daemon is gone, and then systemd. `code` is 137 for SIGKILL. */
-export function daemonExited(world: World, member: MemberState, code: number): void {
+/** Simulates how the start script and then systemd react when the daemon exits. `code` is 137 for SIGKILL. */
+export function onDaemonExit(world: World, member: SimulatedMember, code: number): void {
   const { unit } = member;
-  const say = (text: string): void => journal(world, member, 'lxd.daemon', unit.mainPid, text);
-  forgetDaemon(world, member);
-  // Its start script is gone already: nobody notices.
+  const logFromScript = (text: string): void => writeJournal(world, member, 'lxd.daemon', unit.mainPid, text);
+  clearDaemon(world, member);
+  // The start script has already exited, so nothing reacts to the daemon's exit.
   if (unit.mainPid === 0) return;
   const reloading = world.disk(member).read(STATE_FILE)?.trim() === 'reload';
   const failed = code !== 0 || reloading;
-  if (reloading) say('=> LXD is reloading');
-  else if (failed) say('=> LXD failed to start');
-  else say('=> LXD exited cleanly');
+  if (reloading) logFromScript('=> LXD is reloading');
+  else if (failed) logFromScript('=> LXD failed to start');
+  else logFromScript('=> LXD exited cleanly');
   if (!reloading) world.disk(member).write(STATE_FILE, failed ? 'crashed\n' : 'shutdown\n');
   unit.mainPid = 0;
   unit.result = failed ? 'exit-code' : 'success';
   if (failed) {
-    systemdSays(world, member, `${DAEMON_UNIT}: Main process exited, code=exited, status=1/FAILURE`);
-    systemdSays(world, member, `${DAEMON_UNIT}: Failed with result 'exit-code'.`);
+    logFromSystemd(world, member, `${DAEMON_UNIT}: Main process exited, code=exited, status=1/FAILURE`);
+    logFromSystemd(world, member, `${DAEMON_UNIT}: Failed with result 'exit-code'.`);
   } else {
-    systemdSays(world, member, `${DAEMON_UNIT}: Deactivated successfully.`);
+    logFromSystemd(world, member, `${DAEMON_UNIT}: Deactivated successfully.`);
   }
   if (unit.stop !== null) {
     finishStop(world, member, unit.stop, code);
     return;
   }
   if (!failed || !member.faults.restartOnFailure) {
-    setUnit(world, member, failed ? 'failed' : 'inactive', failed ? 'failed' : 'dead');
+    setUnitState(world, member, failed ? 'failed' : 'inactive', failed ? 'failed' : 'dead');
     return;
   }
-  setUnit(world, member, 'activating', 'auto-restart');
+  setUnitState(world, member, 'activating', 'auto-restart');
   schedule(world, world.timing.restartMs, { kind: 'restart', member: member.name });
 }
 
-export function onRestart(world: World, member: MemberState): void {
+export function onRestart(world: World, member: SimulatedMember): void {
   const { unit } = member;
   if (unit.sub !== 'auto-restart') return;
   unit.restarts += 1;
-  systemdSays(world, member, `${DAEMON_UNIT}: Scheduled restart job, restart counter is at ${String(unit.restarts)}.`);
-  launch(world, member);
+  logFromSystemd(
+    world,
+    member,
+    `${DAEMON_UNIT}: Scheduled restart job, restart counter is at ${String(unit.restarts)}.`,
+  );
+  runStartScript(world, member);
 }
 
 /**
- * `systemctl stop`: runs the snap's stop script, which reads `state` first, then the kind of change that snapd has in progress.
+ * Simulates `systemctl stop`, which runs the snap's stop script. The script determines the stop reason from the `state`
+ * file first, and then from the kind of snapd change in progress.
  */
-export function stopUnit(world: World, member: MemberState, changeKind: string | null): void {
+export function stopUnit(world: World, member: SimulatedMember, changeKind: string | null): void {
   const { unit, daemon } = member;
   if (unit.stop !== null) return;
   if (daemon === null) {
-    if (unit.active !== 'failed') setUnit(world, member, 'inactive', 'dead');
+    if (unit.active !== 'failed') setUnitState(world, member, 'inactive', 'dead');
     return;
   }
   if (world.disk(member).read(STATE_FILE)?.trim() === 'crashed') {
-    leaveDaemon(world, member);
+    stopUnitKeepingDaemon(world, member);
     return;
   }
   const refresh = ['refresh-snap', 'auto-refresh', 'install-snap'].includes(changeKind ?? '');
@@ -120,65 +138,76 @@ export function stopUnit(world: World, member: MemberState, changeKind: string |
   const { stopRefreshMs, stopShutdownMs } = world.timing;
   const waitMs = refresh ? stopRefreshMs : stopShutdownMs;
   unit.stop = { reason, deadline: world.state.now + waitMs, startAfter: false };
-  setUnit(world, member, 'deactivating', 'stop');
-  systemdSays(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
-  journal(world, member, 'lxd.daemon', newRecordPid(world), `=> Stop reason is: ${reason}`);
+  setUnitState(world, member, 'deactivating', 'stop');
+  logFromSystemd(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
+  writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), `=> Stop reason is: ${reason}`);
   schedule(world, waitMs, { kind: 'stop-deadline', member: member.name, deadline: unit.stop.deadline });
   signalDaemon(world, member, reason === 'host shutdown' ? 'PWR' : 'TERM');
 }
 
 /**
- * The stop script leaves at the word `crashed`, and systemd ends what it knows of the unit: the start script. The daemon has left the
- * unit's control group, so it lives on without it.
+ * If the state is `crashed`, the stop script exits immediately and systemd kills only the start script. The daemon has
+ * left the unit's control group, so it keeps running.
  */
-function leaveDaemon(world: World, member: MemberState): void {
-  systemdSays(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
-  journal(world, member, 'lxd.daemon', newRecordPid(world), '=> Stop reason is: crashed');
+function stopUnitKeepingDaemon(world: World, member: SimulatedMember): void {
+  logFromSystemd(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
+  writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), '=> Stop reason is: crashed');
   member.unit.mainPid = 0;
   member.unit.result = 'success';
-  setUnit(world, member, 'inactive', 'dead');
-  systemdSays(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  setUnitState(world, member, 'inactive', 'dead');
+  logFromSystemd(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
 }
 
-/** The daemon has not gone in time: a pre-fix daemon that is not ready ignores every signal but this. */
-export function onStopDeadline(world: World, member: MemberState, deadline: number): void {
+/**
+ * Kills a daemon that did not exit in time. Without the upstream fix, a daemon that is not ready responds only to
+ * SIGKILL.
+ */
+export function onStopDeadline(world: World, member: SimulatedMember, deadline: number): void {
   const { unit, daemon } = member;
   if (unit.stop?.deadline !== deadline || daemon === null) return;
-  journal(world, member, 'lxd.daemon', newRecordPid(world), '==> Forcefully stopping LXD after 9 minutes wait');
+  writeJournal(
+    world,
+    member,
+    'lxd.daemon',
+    allocateRecordPid(world),
+    '==> Forcefully stopping LXD after 9 minutes wait',
+  );
   recordImpact(world, member, 'daemon-killed');
   const { pid } = daemon;
   world.processes.endDaemon(member, pid, 137);
-  daemonExited(world, member, 137);
+  onDaemonExit(world, member, 137);
 }
 
-/** systemd calls a unit failed whose main process ended with an error, also while it was being stopped. */
-function finishStop(world: World, member: MemberState, stop: StopJob, code: number): void {
+/**
+ * Completes a stop job. systemd marks the unit as failed if its main process exited with an error, even during a stop.
+ */
+function finishStop(world: World, member: SimulatedMember, stop: StopJob, code: number): void {
   member.unit.stop = null;
   if (stop.reason === 'host shutdown') {
-    journal(world, member, 'lxd.daemon', newRecordPid(world), '=> Stopping LXCFS');
+    writeJournal(world, member, 'lxd.daemon', allocateRecordPid(world), '=> Stopping LXCFS');
     killLxcfs(world, member);
   }
   const failed = code !== 0;
-  setUnit(world, member, failed ? 'failed' : 'inactive', failed ? 'failed' : 'dead');
-  systemdSays(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
+  setUnitState(world, member, failed ? 'failed' : 'inactive', failed ? 'failed' : 'dead');
+  logFromSystemd(world, member, `Stopped ${DAEMON_UNIT} - Service for snap application lxd.daemon.`);
   if (stop.startAfter) startUnit(world, member);
 }
 
-/** `systemctl reload`: the daemon ends, instances go on, systemd starts it again. */
-export function reloadUnit(world: World, member: MemberState): void {
+/** Simulates `systemctl reload`: the daemon exits, instances keep running, and systemd starts the daemon again. */
+export function reloadUnit(world: World, member: SimulatedMember): void {
   world.disk(member).write(STATE_FILE, 'reload\n');
   signalDaemon(world, member, 'TERM');
 }
 
-export function startSockets(member: MemberState): void {
+export function startSockets(member: SimulatedMember): void {
   for (const socket of [member.socket, member.userSocket]) {
     socket.active = true;
     socket.file = true;
   }
 }
 
-/** `snap stop` removes the files; `systemctl stop` leaves them. */
-export function stopSockets(member: MemberState, files: 'keep' | 'remove'): void {
+/** `snap stop` removes the socket files, and `systemctl stop` keeps them. */
+export function stopSockets(member: SimulatedMember, files: 'keep' | 'remove'): void {
   for (const socket of [member.socket, member.userSocket]) {
     socket.active = false;
     if (files === 'remove') socket.file = false;

@@ -1,57 +1,63 @@
 /**
- * The simulation's hands: the state, the member's files, its processes, and the agenda of what happens when. Owns scheduling
- * and small helpers; no LXD knowledge. Deterministic: time comes in with `advance`, chance from the state's own seed.
+ * The environment that the simulation works on: the cluster state, the members' files and processes, and the queue of
+ * scheduled events. This file provides scheduling and small helpers, and models no LXD behavior. It is deterministic:
+ * time moves only through `advance`, and random numbers come from the seed in the state.
  */
-import type { Build, ClusterState, Daemon, Happening, MemberState } from './types.ts';
+import type { Build, SimulatedCluster, Daemon, SimulationEvent, SimulatedMember } from './types.ts';
 import type { Timing } from './timing.ts';
-import { logLine } from './log-texts.ts';
+import { formatLxdLogLine } from './log-texts.ts';
 
-/** Files of one member, by path below its root, such as `var/snap/lxd/common/state`. */
+/** The files of one member, addressed by paths relative to its root, such as `var/snap/lxd/common/state`. */
 export interface MemberDisk {
   read(path: string): string | null;
-  /** `at`: when that was, ms; now unless said. */
+  /** `at` is the modification time in ms and defaults to the current time. */
   write(path: string, text: string, at?: number): void;
   append(path: string, text: string): void;
   remove(path: string): void;
-  /** A symbolic link, replaced when it is there. */
+  /** Creates a symbolic link, replacing any existing one. */
   link(path: string, target: string): void;
-  /** Unpack a revision of the snap below `snap/lxd`; nothing when it is there. */
+  /** Unpacks a snap revision under `snap/lxd`. Does nothing if the revision is already there. */
   install(build: Build): void;
   uninstall(build: Build): void;
 }
 
-/** The member's processes, as its scripts see them. A pid of a record stands for no process of the host. */
+/**
+ * A member's processes as its scripts see them. A record is only a process table entry, with no host process behind it.
+ */
 export interface Processes {
-  /** Start the process that stands for an LXD daemon; returns its pid. */
-  startDaemon(member: MemberState, build: Build): number;
-  endDaemon(member: MemberState, pid: number, code: number): void;
-  /** An entry in the member's process table that nothing may signal: LXCFS, an instance's monitor. */
-  addRecord(member: MemberState, pid: number, cmdline: readonly string[]): void;
-  removeRecord(member: MemberState, pid: number): void;
-  /** Run a command on the member as root, as its systemd does. Nobody waits for it. */
-  run(member: MemberState, argv: readonly string[]): void;
+  /** Starts the process that represents an LXD daemon and returns its PID. */
+  startDaemon(member: SimulatedMember, build: Build): number;
+  endDaemon(member: SimulatedMember, pid: number, code: number): void;
+  /** Adds a process table entry that cannot be signaled, such as LXCFS or an instance's monitor. */
+  addRecord(member: SimulatedMember, pid: number, cmdline: readonly string[]): void;
+  removeRecord(member: SimulatedMember, pid: number): void;
+  /** Runs a command on the member as root, as systemd would, without waiting for it. */
+  run(member: SimulatedMember, argv: readonly string[]): void;
 }
 
 export interface World {
-  readonly state: ClusterState;
+  readonly state: SimulatedCluster;
   readonly timing: Timing;
-  disk(member: MemberState): MemberDisk;
+  disk(member: SimulatedMember): MemberDisk;
   readonly processes: Processes;
 }
 
-export const COMMON = 'var/snap/lxd/common';
-export const DATABASE = `${COMMON}/lxd/database`;
-export const PATCH_FILE = `${DATABASE}/patch.global.sql`;
+export const COMMON_DIR = 'var/snap/lxd/common';
+export const DATABASE_DIR = `${COMMON_DIR}/lxd/database`;
+export const PATCH_FILE = `${DATABASE_DIR}/patch.global.sql`;
 export const DAEMON_UNIT = 'snap.lxd.daemon.service';
 
-export function schedule(world: World, afterMs: number, what: Happening): void {
+export function schedule(world: World, afterMs: number, what: SimulationEvent): void {
   const { state } = world;
   state.order += 1;
   state.agenda.push({ at: state.now + afterMs, order: state.order, what });
 }
 
-/** The earliest entry of the agenda that is due at `until`, taken off it; null when nothing is. */
-export function takeNext(world: World, until: number): Happening | null {
+/**
+ * Removes and returns the earliest event that is due at or before `until`, and moves the clock to it. Returns null if
+ * no event is due.
+ */
+export function takeNextEvent(world: World, until: number): SimulationEvent | null {
   const { state } = world;
   let best = -1;
   state.agenda.forEach((entry, index) => {
@@ -66,69 +72,76 @@ export function takeNext(world: World, until: number): Happening | null {
   return entry.what;
 }
 
-/** When the next thing happens, or null. */
-export function nextAt(state: ClusterState): number | null {
+/** Returns the time of the next scheduled event, or null if there is none. */
+export function nextEventTime(state: SimulatedCluster): number | null {
   return state.agenda.length === 0 ? null : Math.min(...state.agenda.map((entry) => entry.at));
 }
 
-/** A pseudo-random integer of [0, below). */
-export function chance(world: World, below: number): number {
+/** Returns a pseudo-random integer in the range [0, below). */
+export function nextRandomInt(world: World, below: number): number {
   world.state.random = (Math.imul(world.state.random, 1_664_525) + 1_013_904_223) >>> 0;
   return Math.floor((world.state.random / 4_294_967_296) * below);
 }
 
-/** Above every pid that a Linux kernel gives out, so that signalling it by mistake reaches nobody. */
-export function newRecordPid(world: World): number {
+/** Allocates a PID above any that Linux assigns, so that a signal sent to it by mistake reaches no real process. */
+export function allocateRecordPid(world: World): number {
   world.state.nextPid += 1;
   return world.state.nextPid;
 }
 
-export function requireMember(state: ClusterState, name: string): MemberState {
+export function requireMember(state: SimulatedCluster, name: string): SimulatedMember {
   const member = state.members.find((one) => one.name === name);
   if (member === undefined) throw new Error(`no simulated member ${name}`);
   return member;
 }
 
-export function requireBuild(state: ClusterState, revision: string): Build {
+export function requireBuild(state: SimulatedCluster, revision: string): Build {
   const build = state.builds.find((one) => one.revision === revision);
   if (build === undefined) throw new Error(`no build ${revision}`);
   return build;
 }
 
-/** The revision that the member's channel, or another one, has now. */
-export function headOf(state: ClusterState, member: MemberState, channel = member.tracking): string {
+/** Returns the current revision of a channel, by default the one that the member tracks. */
+export function getChannelHead(state: SimulatedCluster, member: SimulatedMember, channel = member.tracking): string {
   return state.channels?.[channel] ?? state.channelHead ?? member.revision;
 }
 
-/** The daemon of that very pid, or null when it has ended or been replaced. */
-export function daemonWith(member: MemberState, pid: number): Daemon | null {
+/** Returns the member's daemon if it has this PID, or null if that daemon has exited or been replaced. */
+export function findDaemonByPid(member: SimulatedMember, pid: number): Daemon | null {
   return member.daemon?.pid === pid ? member.daemon : null;
 }
 
-const MOST_JOURNAL = 600;
+const MAX_JOURNAL_ENTRIES = 600;
 
-export function journal(world: World, member: MemberState, identifier: string, pid: number, message: string): void {
+export function writeJournal(
+  world: World,
+  member: SimulatedMember,
+  identifier: string,
+  pid: number,
+  message: string,
+): void {
   const at = world.state.now + member.faults.clockOffsetMs;
   member.journal.push({ at, unit: DAEMON_UNIT, identifier, pid, message });
-  if (member.journal.length > MOST_JOURNAL) member.journal.splice(0, member.journal.length - MOST_JOURNAL);
+  if (member.journal.length > MAX_JOURNAL_ENTRIES)
+    member.journal.splice(0, member.journal.length - MAX_JOURNAL_ENTRIES);
 }
 
-export function systemdSays(world: World, member: MemberState, message: string): void {
-  journal(world, member, 'systemd', 1, message);
+export function logFromSystemd(world: World, member: SimulatedMember, message: string): void {
+  writeJournal(world, member, 'systemd', 1, message);
 }
 
-export function log(
+export function logFromLxd(
   world: World,
-  member: MemberState,
+  member: SimulatedMember,
   level: 'warning' | 'error',
   message: string,
   fields: Readonly<Record<string, string>> = {},
 ): void {
-  const line = logLine(world.state.now + member.faults.clockOffsetMs, level, message, fields);
-  world.disk(member).append(`${COMMON}/lxd/logs/lxd.log`, `${line}\n`);
-  journal(world, member, 'lxd.daemon', member.daemon?.pid ?? 1, line);
+  const line = formatLxdLogLine(world.state.now + member.faults.clockOffsetMs, level, message, fields);
+  world.disk(member).append(`${COMMON_DIR}/lxd/logs/lxd.log`, `${line}\n`);
+  writeJournal(world, member, 'lxd.daemon', member.daemon?.pid ?? 1, line);
 }
 
-export function recordImpact(world: World, member: MemberState, event: string): void {
+export function recordImpact(world: World, member: SimulatedMember, event: string): void {
   member.impact.push({ at: world.state.now, event });
 }

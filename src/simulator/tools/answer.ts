@@ -1,70 +1,75 @@
 /**
- * What a stand-in gets and gives. Owns the shapes that all tools share and the little formatting that snap and systemctl have in
- * common. A reply that can't be given yet is a function that is asked again as time moves on: that is how a call hangs.
+ * The input and output types of all fake tools, and shared formatting helpers. A tool simulates a blocking call by
+ * returning a function, which is polled as time advances until it yields a result.
  */
-import type { Build, MemberState } from '../model/types.ts';
+import type { Build, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
-export interface Call {
+export interface ToolCall {
   readonly tool: string;
   readonly argv: readonly string[];
   readonly stdin: string;
-  /** It came through sudo. */
+  /** Whether the tool was run as root, through sudo. */
   readonly root: boolean;
 }
 
-export interface Answer {
+export interface ToolResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-export type Reply = Answer | (() => Answer | null);
+export type ToolReply = ToolResult | (() => ToolResult | null);
 
-/** Files of the snap, by absolute path. */
+/** Access to fake snap files by absolute path. */
 export interface SnapFiles {
-  /** Size of a whole one. */
+  /** The size of a complete snap file. */
   readonly bytes: number;
-  /** The build whose whole file that is; null for a part of one and for anything else. */
+  /** Returns the build of a complete snap file, or null for a partial file or any other file. */
   identify(path: string): Build | null;
-  /** 0 when it is not there. */
+  /** Returns the size of a file, or 0 if it does not exist. */
   size(path: string): number;
-  /** The first `bytes` of a build's file. False: not possible there. */
+  /** Writes the first `bytes` bytes of a build's snap file. Returns false if the path is not writable. */
   write(path: string, build: Build, bytes: number): boolean;
   rename(from: string, to: string): void;
-  /** What can be unpacked, by its name inside the snap. */
+  /** Lists the paths inside the snap that can be unpacked. */
   contents(build: Build): readonly string[];
   unpack(build: Build, name: string, target: string): void;
 }
 
 export interface ToolContext {
   readonly world: World;
-  readonly member: MemberState;
-  /** Extension names of a release, in order. */
+  readonly member: SimulatedMember;
+  /** Returns the API extension names of a release, in order. */
   readonly extensionNames: (release: string) => readonly string[];
-  /** Write a file that the call named (`curl -o`, sqlite3's `.output`). False: not possible, or outside the member's and the temporary places. */
+  /**
+   * Writes an output file of a tool (`curl -o`, sqlite3's `.output`). Returns false if the write fails or the path is
+   * outside the member's root and the temporary directory.
+   */
   readonly writeFile: (path: string, text: string) => boolean;
   readonly readFile: (path: string) => string | null;
   readonly snaps: SnapFiles;
-  /** The member's root directory: an absolute path on the host. */
+  /** The member's root directory, as an absolute path on the host. */
   readonly root: string;
 }
 
-export type Tool = (context: ToolContext, call: Call) => Reply;
+export type Tool = (context: ToolContext, call: ToolCall) => ToolReply;
 
-export function done(out = '', err = '', code = 0): Answer {
+export function toolOutput(out = '', err = '', code = 0): ToolResult {
   return { code, out, err };
 }
 
-export function failed(text: string, code = 1): Answer {
+export function toolError(text: string, code = 1): ToolResult {
   return { code, out: '', err: `${text}\n` };
 }
 
 const ERROR_WIDTH = 80;
 const ERROR_INDENT = ' '.repeat('error: '.length);
 
-/** An error as snap prints it: broken at 80 columns, and what follows stands under the first word. */
-export function snapFailed(text: string): Answer {
+/**
+ * Formats an error as `snap` does: wrapped at 80 columns, with continuation lines indented past the `error: ` prefix.
+ */
+export function snapError(text: string): ToolResult {
   const lines: string[] = [];
   let line = 'error:';
   for (const word of text.split(' ')) {
@@ -73,34 +78,34 @@ export function snapFailed(text: string): Answer {
       line = `${ERROR_INDENT}${word}`;
     } else line += ` ${word}`;
   }
-  return failed([...lines, line].join('\n'));
+  return toolError([...lines, line].join('\n'));
 }
 
-/** `snap set system store.access=offline` is in force. */
-export function storeIsOffline(what = ''): Answer {
-  return snapFailed(`${what}store is marked offline, use 'snap unset system store.access' to go online`);
+/** Returns snapd's error for a request made while `store.access=offline` is set. */
+export function storeOfflineError(prefix = ''): ToolResult {
+  return snapError(`${prefix}store is marked offline, use 'snap unset system store.access' to go online`);
 }
 
-/** `then` on the answer of a reply, now or later. */
-export function afterReply(reply: Reply, then: (answer: Answer) => Answer): Reply {
+/** Transforms the result of a reply with `then`, either immediately or once the result is available. */
+export function mapReply(reply: ToolReply, then: (result: ToolResult) => ToolResult): ToolReply {
   if (typeof reply !== 'function') return then(reply);
   return () => {
-    const answer = reply();
-    return answer === null ? null : then(answer);
+    const result = reply();
+    return result === null ? null : then(result);
   };
 }
 
-/** In code points: enough for the one check mark that snap prints. */
-function lengthOf(text: string): number {
+/** Counts code points, which is accurate enough for the check mark that `snap` prints. */
+function countCodePoints(text: string): number {
   return Array.from(text).length;
 }
 
-/** Columns padded to the widest cell, two spaces apart, nothing after the last: as snap prints tables. */
-export function columns(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((row) => lengthOf(row[index] ?? ''))));
+/** Formats a table as `snap` does: columns padded to the widest cell and two spaces apart, without trailing spaces. */
+export function formatSnapTable(rows: readonly (readonly string[])[]): string {
+  const widths = (rows[0] ?? []).map((_, index) => Math.max(...rows.map((row) => countCodePoints(row[index] ?? ''))));
   const lines = rows.map((row) =>
     row
-      .map((cell, index) => cell + ' '.repeat((widths[index] ?? 0) - lengthOf(cell)))
+      .map((cell, index) => cell + ' '.repeat((widths[index] ?? 0) - countCodePoints(cell)))
       .join('  ')
       .trimEnd(),
   );

@@ -1,15 +1,15 @@
 /**
- * LXD's own API on the unix socket, for curl, lxc and lxd alike: who answers, who hangs, who says EOF, by the daemon's phase
- * (lxd-facts, "What each situation looks like"). A connection to the socket of a stopped service starts it.
+ * The simulated LXD API on the Unix socket, shared by the fake curl, lxc and lxd. The daemon's phase determines whether
+ * a request is answered, hangs, or ends with EOF. Connecting to the socket of a stopped service starts the service.
  */
 import { canWrite } from '../model/raft.ts';
-import { runSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
+import { executeSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
-import { journal, requireBuild } from '../model/world.ts';
-import { findAutostart } from './autostart.ts';
+import { writeJournal, requireBuild } from '../model/world.ts';
+import { runAutostartQuery } from './autostart.ts';
 import type { ToolContext } from './answer.ts';
-import { clusterMembers, serverInfo, setConfig } from './cluster-api.ts';
+import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
 
 export interface ApiRequest {
   readonly method: string;
@@ -25,11 +25,11 @@ export type ApiResult =
   | { readonly kind: 'permission' }
   | { readonly kind: 'eof' };
 
-export type Pending = () => ApiResult | null;
+export type PendingApiResult = () => ApiResult | null;
 
-/** How long a serving member tries to reach a leader before it gives up. */
-const NO_LEADER_MS = 10_000;
-/** What LXD says, before a stack trace, when it is asked for the global database and has not opened it. */
+/** How long an online member tries to reach a leader before a request fails. */
+const NO_LEADER_TIMEOUT_MS = 10_000;
+/** The message that LXD logs, followed by a stack trace, if the global database is queried before LXD has opened it. */
 const PANIC = 'http: panic serving @: runtime error: invalid memory address or nil pointer dereference';
 const NO_LEADER = 'failed to create dqlite connection: no available dqlite leader server found';
 
@@ -46,14 +46,14 @@ function failure(status: number, error: string): ApiResult {
   };
 }
 
-/** Opens a connection now; what comes back is asked until it has an answer. */
-export function request(context: ToolContext, wanted: ApiRequest): Pending {
+/** Opens a connection immediately and returns a function to poll for the result. */
+export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): PendingApiResult {
   const { world, member } = context;
   const startedAt = world.state.now;
   let pid: number | null = null;
   let refusal: ApiResult | null = null;
   if (!member.socket.file) refusal = { kind: 'no-socket' };
-  else if (!wanted.root) refusal = { kind: 'permission' };
+  else if (!apiRequest.root) refusal = { kind: 'permission' };
   else if (!member.socket.active && member.daemon === null) refusal = { kind: 'refused' };
   else startUnit(world, member);
   return () => {
@@ -63,43 +63,43 @@ export function request(context: ToolContext, wanted: ApiRequest): Pending {
     if (pid === null) return null;
     if (daemon?.pid !== pid || daemon.phase === 'stopping') return { kind: 'eof' };
     if (!daemon.listening) return null;
-    return serve(context, wanted, daemon, startedAt);
+    return serve(context, apiRequest, daemon, startedAt);
   };
 }
 
-function serve(context: ToolContext, wanted: ApiRequest, daemon: Daemon, startedAt: number): ApiResult | null {
-  const [path = ''] = wanted.path.split('?');
+function serve(context: ToolContext, apiRequest: ApiRequest, daemon: Daemon, startedAt: number): ApiResult | null {
+  const [path = ''] = apiRequest.path.split('?');
   if (path === '/internal/ready') {
     return daemon.phase === 'serving' ? success({}) : failure(503, 'LXD daemon not ready yet');
   }
-  if (path === '/internal/sql') return sql(context, wanted.body, daemon, startedAt);
+  if (path === '/internal/sql') return serveSql(context, apiRequest.body, daemon, startedAt);
   if (daemon.phase !== 'serving')
     return path.startsWith('/internal') ? failure(503, 'LXD daemon setup in progress') : null;
-  return servePublic(context, wanted, path, startedAt);
+  return servePublic(context, apiRequest, path, startedAt);
 }
 
-function servePublic(context: ToolContext, wanted: ApiRequest, path: string, startedAt: number): ApiResult | null {
+function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string, startedAt: number): ApiResult | null {
   const { world, member } = context;
-  if (path === '/1.0' && wanted.method === 'GET') return success(serverInfo(context));
+  if (path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
   if (!canWrite(world.state, member)) {
-    if (world.state.now - startedAt < NO_LEADER_MS) return null;
+    if (world.state.now - startedAt < NO_LEADER_TIMEOUT_MS) return null;
     return failure(500, `Failed to begin transaction: context deadline exceeded`);
   }
-  if (path === '/1.0' && (wanted.method === 'PATCH' || wanted.method === 'PUT')) {
-    const problem = setConfig(world, wanted.body);
-    return problem === null ? success({}) : failure(400, problem);
+  if (path === '/1.0' && (apiRequest.method === 'PATCH' || apiRequest.method === 'PUT')) {
+    const configError = setConfig(world, apiRequest.body);
+    return configError === null ? success({}) : failure(400, configError);
   }
-  if (path === '/1.0/cluster/members' && wanted.method === 'GET') {
-    const found = clusterMembers(world);
+  if (path === '/1.0/cluster/members' && apiRequest.method === 'GET') {
+    const found = listClusterMembers(world);
     return 'error' in found ? failure(500, found.error) : success(found.members);
   }
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
-  return resource(wanted.path) ?? failure(404, 'Not Found');
+  return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }
 
 const RESOURCES = ['storage-pools/local', 'networks/lxdbr0'];
 
-function resource(url: string): ApiResult | null {
+function serveResource(url: string): ApiResult | null {
   const [path = ''] = url.replace('/1.0/', '').split('?');
   const listed = RESOURCES.filter((one) => one.startsWith(`${path}/`));
   if (listed.length > 0) return success(listed.map((one) => `/1.0/${one}`));
@@ -107,12 +107,12 @@ function resource(url: string): ApiResult | null {
   return success({ name: path.split('/')[1], status: 'Created' });
 }
 
-function sql(context: ToolContext, body: string, daemon: Daemon, startedAt: number): ApiResult | null {
+function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt: number): ApiResult | null {
   const { world, member } = context;
-  const asked = parseSqlBody(body);
-  if (asked === null) return failure(400, 'unexpected end of JSON input');
-  if (asked.database === 'local') {
-    return execute(member.local, asked.query, world.state.now, (changed) => {
+  const sqlRequest = parseSqlBody(body);
+  if (sqlRequest === null) return failure(400, 'unexpected end of JSON input');
+  if (sqlRequest.database === 'local') {
+    return execute(member.local, sqlRequest.query, world.state.now, (changed) => {
       member.local = changed;
     });
   }
@@ -120,16 +120,16 @@ function sql(context: ToolContext, body: string, daemon: Daemon, startedAt: numb
   const hasHandle =
     daemon.phase === 'serving' || daemon.phase === 'aligned' || (daemon.phase === 'waiting' && !build.hasFix);
   if (!hasHandle) {
-    journal(world, member, 'lxd.daemon', daemon.pid, PANIC);
+    writeJournal(world, member, 'lxd.daemon', daemon.pid, PANIC);
     return { kind: 'eof' };
   }
   if (!canWrite(world.state, member)) {
-    return world.state.now - startedAt < NO_LEADER_MS ? null : failure(500, NO_LEADER);
+    return world.state.now - startedAt < NO_LEADER_TIMEOUT_MS ? null : failure(500, NO_LEADER);
   }
-  const autostart = findAutostart(world, asked.query);
-  if (autostart !== null) return answers([autostart]);
+  const autostart = runAutostartQuery(world, sqlRequest.query);
+  if (autostart !== null) return toSqlResponse([autostart]);
   if (world.state.transaction !== null) return null;
-  return execute(world.state.database, asked.query, world.state.now, (changed) => {
+  return execute(world.state.database, sqlRequest.query, world.state.now, (changed) => {
     world.state.database = changed;
   });
 }
@@ -146,7 +146,7 @@ function parseSqlBody(body: string): { database: string; query: string } | null 
   }
 }
 
-/** Each statement is a transaction of its own, as in LXD: those before a mistake stay. */
+/** Runs each statement in its own transaction, as LXD does, so the statements before an error stay committed. */
 function execute(
   database: SqlDatabase,
   query: string,
@@ -157,7 +157,7 @@ function execute(
   const results: SqlResult[] = [];
   for (const statement of query.split(';').filter((text) => text.trim() !== '')) {
     try {
-      const run = runSql(current, statement, nowMs);
+      const run = executeSql(current, statement, nowMs);
       current = run.database;
       commit(current);
       results.push(...run.results);
@@ -166,10 +166,10 @@ function execute(
       return failure(500, `Failed to execute query: ${error.message}`);
     }
   }
-  return answers(results);
+  return toSqlResponse(results);
 }
 
-function answers(results: readonly SqlResult[]): ApiResult {
+function toSqlResponse(results: readonly SqlResult[]): ApiResult {
   return success({
     Results: results.map(({ kind, columns, rows, rowsAffected }) => ({
       type: kind,

@@ -1,19 +1,19 @@
 /**
- * Which instances a simulated LXD starts by itself. They stand in the members' own lists: the tables that LXD has for them are made for
- * the one statement that asks.
+ * Answers the probe's query for instances that start automatically, and returns null for any other query. The model
+ * keeps instances on the members, so LXD's instance tables are generated just for this query.
  */
-import { runSql, type SqlDatabase, type SqlResult, type SqlTable } from '../model/sql.ts';
-import { nodesOf } from '../model/tables.ts';
+import { executeSql, type SqlDatabase, type SqlResult, type SqlTable } from '../model/sql.ts';
+import { listNodeRows } from '../model/tables.ts';
 import type { World } from '../model/world.ts';
 
-export function findAutostart({ state }: World, sql: string): SqlResult | null {
+export function runAutostartQuery({ state }: World, sql: string): SqlResult | null {
   if (!sql.includes("'volatile.last_state.power'")) return null;
-  return runSql({ ...state.database, ...instanceTables(state) }, sql, state.now).results[0] ?? null;
+  return executeSql({ ...state.database, ...buildInstanceTables(state) }, sql, state.now).results[0] ?? null;
 }
 
-function instanceTables({ members, database }: World['state']): SqlDatabase {
+function buildInstanceTables({ members, database }: World['state']): SqlDatabase {
   const all = members.flatMap(({ name: member, instances }) => instances.map((one) => ({ ...one, member })));
-  const nodes = new Map(nodesOf(database).map(({ id, name }) => [name, id]));
+  const nodes = new Map(listNodeRows(database).map(({ id, name }) => [name, id]));
   const rows = all.map(({ name, member }, index) => ({
     id: index + 1,
     node_id: nodes.get(member) ?? null,

@@ -1,54 +1,56 @@
 /**
- * How `lxd` and `lxc` reach the daemon: the same API as curl, with their own words for what goes wrong.
+ * How the fake `lxd` and `lxc` reach the daemon. They use the same API as the fake curl, with their own error messages.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { hasKeys, parseJson } from '../json.ts';
-import { done, failed } from './answer.ts';
-import type { Answer, Call, Reply, ToolContext } from './answer.ts';
-import { request } from './api.ts';
+import { hasKeys, parseJsonAs } from '../json.ts';
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { sendApiRequest } from './api.ts';
 import type { ApiResult } from './api.ts';
 
-export const SOCKET = '/var/snap/lxd/common/lxd/unix.socket';
+export const LXD_SOCKET_PATH = '/var/snap/lxd/common/lxd/unix.socket';
 
-/** A call to the API, as an answer: its body, or the words that lxc and lxd have for what went wrong. */
-export function callApi(context: ToolContext, from: Call, method: string, path: string, body = ''): Reply {
-  const pending = request(context, { method, path, body, root: from.root });
+/**
+ * Calls the API and returns the response body as tool output, or the error message that `lxc` and `lxd` would print.
+ */
+export function callApi(context: ToolContext, call: ToolCall, method: string, path: string, body = ''): ToolReply {
+  const pending = sendApiRequest(context, { method, path, body, root: call.root });
   return () => {
     const result = pending();
-    return result === null ? null : toAnswer(result, method, path);
+    return result === null ? null : toToolResult(result, method, path);
   };
 }
 
-function toAnswer(result: ApiResult, method: string, path: string): Answer {
+function toToolResult(result: ApiResult, method: string, path: string): ToolResult {
   const verb = method === 'POST' ? 'Post' : 'Get';
   const url = `${verb} "http://unix.socket${path}"`;
   switch (result.kind) {
     case 'no-socket':
-      return failed(`Error: ${url}: dial unix ${SOCKET}: connect: no such file or directory`);
+      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: no such file or directory`);
     case 'refused':
-      return failed(`Error: ${url}: dial unix ${SOCKET}: connect: connection refused`);
+      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: connection refused`);
     case 'permission':
-      return failed(`Error: ${url}: dial unix ${SOCKET}: connect: permission denied`);
+      return toolError(`Error: ${url}: dial unix ${LXD_SOCKET_PATH}: connect: permission denied`);
     case 'eof':
-      return failed(`Error: ${url}: EOF`);
+      return toolError(`Error: ${url}: EOF`);
     case 'response':
-      return bodyOf(result);
+      return unwrapResponse(result);
     default:
       return assertNever(result);
   }
 }
 
-function bodyOf({ status, body }: Extract<ApiResult, { kind: 'response' }>): Answer {
-  const parsed = parseJson(body, isReply);
-  return status >= 400 ? failed(`Error: ${parsed?.error ?? ''}`) : done(JSON.stringify(parsed?.metadata));
+function unwrapResponse({ status, body }: Extract<ApiResult, { kind: 'response' }>): ToolResult {
+  const parsed = parseJsonAs(body, isApiResponse);
+  return status >= 400 ? toolError(`Error: ${parsed?.error ?? ''}`) : toolOutput(JSON.stringify(parsed?.metadata));
 }
 
-function isReply(value: unknown): value is { readonly error: string; readonly metadata: unknown } {
+function isApiResponse(value: unknown): value is { readonly error: string; readonly metadata: unknown } {
   return hasKeys(value, ['error', 'metadata']) && typeof value['error'] === 'string';
 }
 
-export function ltsVersion(release: string): string {
+export function formatClientVersion(release: string): string {
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);
-  const says = (major === 5 && minor === 21) || (major === 5 && minor === 0 && patch >= 4);
-  return says ? `${release} LTS` : release;
+  const isLts = (major === 5 && minor === 21) || (major === 5 && minor === 0 && patch >= 4);
+  return isLts ? `${release} LTS` : release;
 }

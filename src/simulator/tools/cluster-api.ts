@@ -1,15 +1,16 @@
 /**
- * Bodies of the public API that a probe reads: `/1.0`, the members with LXD's own status words, and the configuration. Status
- * comes from rows alone, as in LXD: it says nothing about who serves.
+ * The public API responses that a probe reads: `/1.0`, the cluster members with LXD's status messages, and the
+ * configuration. As in LXD, a member's status is derived only from the nodes table and does not show whether the member
+ * is actually online.
  */
-import { runSql } from '../model/sql.ts';
-import { configOf, nodesOf } from '../model/tables.ts';
-import type { NodeRow } from '../model/tables.ts';
+import { executeSql } from '../model/sql.ts';
+import { getConfigValue, listNodeRows } from '../model/tables.ts';
+import type { SimulatedNodeRow } from '../model/tables.ts';
 import { requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import type { ToolContext } from './answer.ts';
 
-export function serverInfo(context: ToolContext): Readonly<Record<string, unknown>> {
+export function buildServerInfo(context: ToolContext): Readonly<Record<string, unknown>> {
   const { world, member } = context;
   const build = requireBuild(world.state, member.daemon?.revision ?? member.revision);
   return {
@@ -40,7 +41,10 @@ export function serverInfo(context: ToolContext): Readonly<Record<string, unknow
   };
 }
 
-/** As every daemon holds it: a change through the API reaches all that answer, at once. */
+/**
+ * Returns the cluster configuration. All daemons share one copy, so a change through the API takes effect everywhere
+ * immediately.
+ */
 function clusterConfig(world: World): Readonly<Record<string, string>> {
   const rows = world.state.database['config']?.rows ?? [];
   return Object.fromEntries(rows.map((row) => [String(row['key']), String(row['value'])]));
@@ -51,19 +55,19 @@ interface MemberStatus {
   readonly message: string;
 }
 
-function goDuration(ms: number): string {
+function formatGoDuration(ms: number): string {
   const seconds = ms / 1000;
   const minutes = Math.floor(seconds / 60);
   return minutes === 0 ? `${seconds.toFixed(3)}s` : `${String(minutes)}m${(seconds % 60).toFixed(3)}s`;
 }
 
-function statusOf(world: World, row: NodeRow, rows: readonly NodeRow[]): MemberStatus {
-  const threshold = Number(configOf(world.state.database, 'cluster.offline_threshold') ?? 20) * 1000;
+function computeMemberStatus(world: World, row: SimulatedNodeRow, rows: readonly SimulatedNodeRow[]): MemberStatus {
+  const threshold = Number(getConfigValue(world.state.database, 'cluster.offline_threshold') ?? 20) * 1000;
   const age = world.state.now - row.heartbeat;
   if (row.state === 1) return { status: 'Pending', message: 'Member is pending' };
   if (age > threshold) {
     const at = new Date(row.heartbeat).toISOString().replace('T', ' ').replace('Z', ' +0000 UTC');
-    return { status: 'Offline', message: `No heartbeat for ${goDuration(age)} (${at})` };
+    return { status: 'Offline', message: `No heartbeat for ${formatGoDuration(age)} (${at})` };
   }
   if (row.state === 2) return { status: 'Evacuated', message: 'Unavailable due to maintenance' };
   const online = { status: 'Online', message: 'Fully operational' };
@@ -79,8 +83,8 @@ function statusOf(world: World, row: NodeRow, rows: readonly NodeRow[]): MemberS
   return online;
 }
 
-export function clusterMembers(world: World): { readonly members: readonly object[] } | { readonly error: string } {
-  const rows = nodesOf(world.state.database);
+export function listClusterMembers(world: World): { readonly members: readonly object[] } | { readonly error: string } {
+  const rows = listNodeRows(world.state.database);
   const members = rows.map((row) => {
     const owner = world.state.members.find((member) => member.name === row.name);
     const roles = owner?.role === 'voter' ? ['database'] : owner?.role === 'stand-by' ? ['database-standby'] : [];
@@ -88,7 +92,7 @@ export function clusterMembers(world: World): { readonly members: readonly objec
       server_name: row.name,
       url: `https://${row.address}`,
       database: owner?.role === 'voter',
-      ...statusOf(world, row, rows),
+      ...computeMemberStatus(world, row, rows),
       architecture: 'x86_64',
       failure_domain: 'default',
       description: '',
@@ -100,7 +104,7 @@ export function clusterMembers(world: World): { readonly members: readonly objec
   return { members };
 }
 
-/** A PATCH of the server's configuration. Returns the problem, or null. */
+/** Applies a PATCH of the server configuration. Returns an error message, or null on success. */
 export function setConfig(world: World, body: string): string | null {
   let config: unknown;
   try {
@@ -117,5 +121,5 @@ export function setConfig(world: World, body: string): string | null {
 function setConfigKey(world: World, key: string, value: string): void {
   const quote = (text: string): string => `'${text.replaceAll("'", "''")}'`;
   const sql = `INSERT OR REPLACE INTO config (key, value) VALUES (${quote(key)}, ${quote(value)})`;
-  world.state.database = runSql(world.state.database, sql, world.state.now).database;
+  world.state.database = executeSql(world.state.database, sql, world.state.now).database;
 }

@@ -1,12 +1,12 @@
 /**
- * `curl` as Lockstep uses it: transfers over the unix socket, one after the other, with time limits and `--fail-early`. Owns the
- * option parsing and curl's exit codes; anything else than LXD's own socket is refused.
+ * A fake `curl` with the features that Lockstep uses: sequential transfers over a Unix socket, timeouts, `--fail-early`
+ * and curl's exit codes. Connections to anything other than LXD's socket fail.
  */
-import { COMMON } from '../model/world.ts';
-import { request } from './api.ts';
-import type { ApiResult, Pending } from './api.ts';
-import { done, failed } from './answer.ts';
-import type { Answer, Call, Reply, ToolContext } from './answer.ts';
+import { COMMON_DIR } from '../model/world.ts';
+import { sendApiRequest } from './api.ts';
+import type { ApiResult, PendingApiResult } from './api.ts';
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
 
 interface Transfer {
   socket: string | null;
@@ -21,7 +21,7 @@ interface Transfer {
   fail: boolean;
 }
 
-const WITH_VALUE: ReadonlySet<string> = new Set([
+const VALUE_OPTIONS: ReadonlySet<string> = new Set([
   '-m',
   '--max-time',
   '--unix-socket',
@@ -54,31 +54,31 @@ function emptyTransfer(): Transfer {
   };
 }
 
-interface Parsed {
+interface CurlArgs {
   readonly transfers: readonly Transfer[];
   readonly failEarly: boolean;
 }
 
-function parse(call: Call): Parsed | string {
+function parseCurlArgs(call: ToolCall): CurlArgs | string {
   let current = emptyTransfer();
   const transfers = [current];
   let failEarly = false;
   for (let index = 0; index < call.argv.length; index += 1) {
-    const word = call.argv[index] ?? '';
-    if (word === '--next' || word === '-:') {
+    const arg = call.argv[index] ?? '';
+    if (arg === '--next' || arg === '-:') {
       current = emptyTransfer();
       transfers.push(current);
-    } else if (word === '--fail-early') failEarly = true;
-    else if (index === 0 && (word === '-q' || word === '--disable')) continue;
-    else if (WITH_VALUE.has(word)) {
+    } else if (arg === '--fail-early') failEarly = true;
+    else if (index === 0 && (arg === '-q' || arg === '--disable')) continue;
+    else if (VALUE_OPTIONS.has(arg)) {
       index += 1;
-      setValue(current, word, call.argv[index] ?? '', call.stdin);
-    } else if (/^-[sSfLgG]+$/.test(word)) {
-      current.silent ||= word.includes('s');
-      current.showError ||= word.includes('S');
-      current.fail ||= word.includes('f');
-    } else if (word.startsWith('-')) return `curl: option ${word}: is unknown`;
-    else current.url = word;
+      setValue(current, arg, call.argv[index] ?? '', call.stdin);
+    } else if (/^-[sSfLgG]+$/.test(arg)) {
+      current.silent ||= arg.includes('s');
+      current.showError ||= arg.includes('S');
+      current.fail ||= arg.includes('f');
+    } else if (arg.startsWith('-')) return `curl: option ${arg}: is unknown`;
+    else current.url = arg;
   }
   return { transfers, failEarly };
 }
@@ -92,58 +92,67 @@ function setValue(transfer: Transfer, option: string, value: string, stdin: stri
   else if (option.startsWith('-d') || option.startsWith('--data')) transfer.data = value === '@-' ? stdin : value;
 }
 
-export function curl(context: ToolContext, call: Call): Reply {
-  if (call.argv[0] === '--version') return done('curl 7.88.1 (x86_64-pc-linux-gnu)\n');
-  const parsed = parse(call);
-  if (typeof parsed === 'string') return failed(parsed, 2);
+export function curl(context: ToolContext, call: ToolCall): ToolReply {
+  if (call.argv[0] === '--version') return toolOutput('curl 7.88.1 (x86_64-pc-linux-gnu)\n');
+  const parsed = parseCurlArgs(call);
+  if (typeof parsed === 'string') return toolError(parsed, 2);
   const queue = [...parsed.transfers];
-  let total: Answer = done();
-  let running: { transfer: Transfer; pending: Pending; since: number } | null = null;
+  let total: ToolResult = toolOutput();
+  let running: { transfer: Transfer; pending: PendingApiResult; since: number } | null = null;
   return () => {
     for (;;) {
       if (running === null) {
         const transfer = queue.shift();
         if (transfer === undefined) return total;
-        running = { transfer, pending: open(context, call, transfer), since: context.world.state.now };
+        running = { transfer, pending: startTransfer(context, call, transfer), since: context.world.state.now };
       }
       const { transfer, pending, since } = running;
       const elapsed = context.world.state.now - since;
       const result = pending();
       if (result === null && (transfer.limitMs === null || elapsed < transfer.limitMs)) return null;
-      const one = finish(context, transfer, result, elapsed);
+      const transferResult = finishTransfer(context, transfer, result, elapsed);
       running = null;
-      total = { code: one.code === 0 ? total.code : one.code, out: total.out + one.out, err: total.err + one.err };
-      if (one.code !== 0 && parsed.failEarly) return total;
+      total = {
+        code: transferResult.code === 0 ? total.code : transferResult.code,
+        out: total.out + transferResult.out,
+        err: total.err + transferResult.err,
+      };
+      if (transferResult.code !== 0 && parsed.failEarly) return total;
     }
   };
 }
 
-function open(context: ToolContext, call: Call, transfer: Transfer): Pending {
-  if (transfer.socket !== `${context.root}/${COMMON}/lxd/unix.socket`) return () => ({ kind: 'no-socket' });
+function startTransfer(context: ToolContext, call: ToolCall, transfer: Transfer): PendingApiResult {
+  if (transfer.socket !== `${context.root}/${COMMON_DIR}/lxd/unix.socket`) return () => ({ kind: 'no-socket' });
   const path = (transfer.url ?? '').replace(/^https?:\/\/[^/]*/, '');
   const method = transfer.method ?? (transfer.data === null ? 'GET' : 'POST');
-  return request(context, { method, path, body: transfer.data ?? '', root: call.root });
+  return sendApiRequest(context, { method, path, body: transfer.data ?? '', root: call.root });
 }
 
-/** Exit codes and words of curl 7.88. */
-function finish(context: ToolContext, transfer: Transfer, result: ApiResult | null, elapsed: number): Answer {
+/** Completes a transfer with the exit codes and messages of curl 7.88. */
+function finishTransfer(
+  context: ToolContext,
+  transfer: Transfer,
+  result: ApiResult | null,
+  elapsed: number,
+): ToolResult {
   const code = result?.kind === 'response' ? result.status : 0;
   const written = transfer.format
     .replaceAll('%{http_code}', String(code).padStart(3, '0'))
     .replaceAll('%{response_code}', String(code).padStart(3, '0'))
     .replaceAll('\\n', '\n');
-  const complain = (exit: number, text: string): Answer => {
+  const curlError = (exit: number, text: string): ToolResult => {
     const quiet = transfer.silent && !transfer.showError;
     return { code: exit, out: written, err: quiet ? '' : `curl: (${String(exit)}) ${text}\n` };
   };
   if (result === null)
-    return complain(28, `Operation timed out after ${String(elapsed)} milliseconds with 0 bytes received`);
-  if (result.kind === 'eof') return complain(52, 'Empty reply from server');
-  if (result.kind !== 'response') return complain(7, `Couldn't connect to server`);
+    return curlError(28, `Operation timed out after ${String(elapsed)} milliseconds with 0 bytes received`);
+  if (result.kind === 'eof') return curlError(52, 'Empty reply from server');
+  if (result.kind !== 'response') return curlError(7, `Couldn't connect to server`);
   if (transfer.fail && result.status >= 400) {
-    return complain(22, `The requested URL returned error: ${String(result.status)}`);
+    return curlError(22, `The requested URL returned error: ${String(result.status)}`);
   }
-  if (transfer.output === null) return done(result.body + written);
-  if (!context.writeFile(transfer.output, result.body)) return complain(23, 'Failure writing output to destination');
-  return done(written);
+  if (transfer.output === null) return toolOutput(result.body + written);
+  if (!context.writeFile(transfer.output, result.body)) return curlError(23, 'Failure writing output to destination');
+  return toolOutput(written);
 }

@@ -1,6 +1,6 @@
-/** Which stand-in answers under which name. */
-import type { Call, Reply, Tool, ToolContext } from './answer.ts';
-import { failed } from './answer.ts';
+/** Maps each command name to the fake tool that implements it. */
+import type { ToolCall, ToolReply, Tool, ToolContext } from './answer.ts';
+import { toolError } from './answer.ts';
 import { curl } from './curl.ts';
 import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';
@@ -25,7 +25,7 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
   ['kill', kill],
 ]);
 
-export function answerCall(context: ToolContext, call: Call): Reply {
+export function handleToolCall(context: ToolContext, call: ToolCall): ToolReply {
   const tool = TOOLS.get(call.tool);
-  return tool === undefined ? failed(`${call.tool}: not played by the rehearsal`, 127) : tool(context, call);
+  return tool === undefined ? toolError(`${call.tool}: not played by the rehearsal`, 127) : tool(context, call);
 }

@@ -1,9 +1,11 @@
-/** `journalctl` on the LXD daemon's unit: the options and line formats that a person or a probe uses. */
+/**
+ * A fake `journalctl` for the LXD daemon's unit, with the options and output formats that a probe or an operator uses.
+ */
 import type { JournalEntry } from '../model/types.ts';
-import { done, failed } from './answer.ts';
-import type { Call, Reply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
 
-const WITH_VALUE: Readonly<Record<string, string>> = {
+const VALUE_OPTIONS: Readonly<Record<string, string>> = {
   '-u': 'unit',
   '--unit': 'unit',
   '-n': 'lines',
@@ -30,45 +32,45 @@ const FLAGS: ReadonlySet<string> = new Set([
   '-e',
 ]);
 
-export function journalctl(context: ToolContext, call: Call): Reply {
+export function journalctl(context: ToolContext, call: ToolCall): ToolReply {
   const options = new Map<string, string>();
   const flags = new Set<string>();
   for (let index = 0; index < call.argv.length; index += 1) {
-    const word = call.argv[index] ?? '';
-    const [name = '', value] = word.split(/=(.*)/s);
-    const key = WITH_VALUE[name];
+    const arg = call.argv[index] ?? '';
+    const [name = '', value] = arg.split(/=(.*)/s);
+    const key = VALUE_OPTIONS[name];
     if (key !== undefined) {
       if (value === undefined) index += 1;
       options.set(key, value ?? call.argv[index] ?? '');
-    } else if (FLAGS.has(word)) flags.add(word);
-    else return failed(`journalctl: unrecognized option '${word}'`);
+    } else if (FLAGS.has(arg)) flags.add(arg);
+    else return toolError(`journalctl: unrecognized option '${arg}'`);
   }
-  if (!call.root) return done('-- No entries --\n', '', 1);
+  if (!call.root) return toolOutput('-- No entries --\n', '', 1);
   const quiet = flags.has('-q') || flags.has('--quiet');
-  const found = select(context, options);
-  if (flags.has('-r') || flags.has('--reverse')) found.reverse();
-  if (found.length === 0) return done(quiet ? '' : '-- No entries --\n');
+  const entries = selectEntries(context, options);
+  if (flags.has('-r') || flags.has('--reverse')) entries.reverse();
+  if (entries.length === 0) return toolOutput(quiet ? '' : '-- No entries --\n');
   const output = options.get('output') ?? 'short';
-  return done(found.map((entry) => `${print(context.member.name, entry, output)}\n`).join(''));
+  return toolOutput(entries.map((entry) => `${formatEntry(context.member.name, entry, output)}\n`).join(''));
 }
 
-function select(context: ToolContext, options: ReadonlyMap<string, string>): JournalEntry[] {
+function selectEntries(context: ToolContext, options: ReadonlyMap<string, string>): JournalEntry[] {
   const unit = options.get('unit');
-  const wanted = unit === undefined || /\.\w+$/.test(unit) ? unit : `${unit}.service`;
-  const since = momentOf(context.world.state.now, options.get('since'));
+  const unitName = unit === undefined || /\.\w+$/.test(unit) ? unit : `${unit}.service`;
+  const since = parseSince(context.world.state.now, options.get('since'));
   const grep = options.get('grep');
-  const found = context.member.journal.filter(
+  const entries = context.member.journal.filter(
     (entry) =>
-      (wanted === undefined || entry.unit === wanted || entry.unit === `${wanted}.service`) &&
+      (unitName === undefined || entry.unit === unitName || entry.unit === `${unitName}.service`) &&
       entry.at >= since &&
       (grep === undefined || new RegExp(grep).test(entry.message)),
   );
   const lines = options.get('lines');
-  return lines === undefined || lines === 'all' ? found : found.slice(-Number(lines));
+  return lines === undefined || lines === 'all' ? entries : entries.slice(-Number(lines));
 }
 
-/** `@epoch`, `-5min`, or a UTC date. */
-function momentOf(nowMs: number, text: string | undefined): number {
+/** Parses a `--since` value: `@epoch`, a relative time such as `-5min`, or a UTC date. */
+function parseSince(nowMs: number, text: string | undefined): number {
   if (text === undefined) return 0;
   if (text.startsWith('@')) return Number(text.slice(1)) * 1000;
   const ago = /^-?\s*(\d+)\s*(s|sec|m|min|h|hour|d|day)s?(?: ago)?$/.exec(text);
@@ -77,18 +79,18 @@ function momentOf(nowMs: number, text: string | undefined): number {
   return Date.parse(text.replace(' UTC', '').replace(' ', 'T').replace(/Z?$/, 'Z')) || 0;
 }
 
-function print(host: string, entry: JournalEntry, output: string): string {
+function formatEntry(host: string, entry: JournalEntry, output: string): string {
   const iso = new Date(entry.at).toISOString();
-  const said = `${host} ${entry.identifier}[${String(entry.pid)}]: ${entry.message}`;
+  const line = `${host} ${entry.identifier}[${String(entry.pid)}]: ${entry.message}`;
   switch (output) {
     case 'cat':
       return entry.message;
     case 'short-iso':
-      return `${iso.slice(0, 19)}+0000 ${said}`;
+      return `${iso.slice(0, 19)}+0000 ${line}`;
     case 'short-iso-precise':
-      return `${iso.slice(0, 23)}000+0000 ${said}`;
+      return `${iso.slice(0, 23)}000+0000 ${line}`;
     case 'short-unix':
-      return `${(entry.at / 1000).toFixed(6)} ${said}`;
+      return `${(entry.at / 1000).toFixed(6)} ${line}`;
     case 'json':
       return JSON.stringify({
         __REALTIME_TIMESTAMP: String(entry.at * 1000),
@@ -100,7 +102,7 @@ function print(host: string, entry: JournalEntry, output: string): string {
       });
     default: {
       const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-      return `${months[Number(iso.slice(5, 7)) - 1] ?? ''} ${iso.slice(8, 10)} ${iso.slice(11, 19)} ${said}`;
+      return `${months[Number(iso.slice(5, 7)) - 1] ?? ''} ${iso.slice(8, 10)} ${iso.slice(11, 19)} ${line}`;
     }
   }
 }

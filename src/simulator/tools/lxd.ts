@@ -1,24 +1,25 @@
-/** `lxd`: version, SQL, readiness, and the recovery commands that only read. */
-import { parseJson } from '../json.ts';
+/** A fake `lxd` that supports `version`, `sql`, `waitready` and the read-only `cluster` commands. */
+import { parseJsonAs } from '../json.ts';
 import { requireBuild } from '../model/world.ts';
-import { afterReply, done, failed } from './answer.ts';
-import type { Call, Reply, ToolContext } from './answer.ts';
-import { callApi, ltsVersion, SOCKET } from './client.ts';
-import { isSqlAnswer, printRows } from './print-rows.ts';
+import { mapReply, toolOutput, toolError } from './answer.ts';
+import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { callApi, formatClientVersion, LXD_SOCKET_PATH } from './client.ts';
+import { isSqlResponse, formatSqlRows } from './print-rows.ts';
 
-function rowsText(json: string, format: string): string {
-  const parsed = parseJson(json, isSqlAnswer);
-  return parsed === null ? '' : printRows(parsed, format);
+function formatSqlOutput(json: string, format: string): string {
+  const parsed = parseJsonAs(json, isSqlResponse);
+  return parsed === null ? '' : formatSqlRows(parsed, format);
 }
 
-export function lxd(context: ToolContext, from: Call): Reply {
-  const [verb = '', ...rest] = from.argv;
+export function lxd(context: ToolContext, call: ToolCall): ToolReply {
+  const [subcommand = '', ...rest] = call.argv;
   const build = requireBuild(context.world.state, context.member.revision);
-  if (verb === '--version' || verb === 'version') return done(`${ltsVersion(build.release)}\n`);
-  if (verb === 'sql') return sql(context, from, rest);
-  if (verb === 'waitready') return waitReady(context, from, rest);
-  if (verb === 'cluster') return clusterCommand(context, rest);
-  return failed(`Error: unknown command "${verb}" for "lxd"`);
+  if (subcommand === '--version' || subcommand === 'version')
+    return toolOutput(`${formatClientVersion(build.release)}\n`);
+  if (subcommand === 'sql') return sql(context, call, rest);
+  if (subcommand === 'waitready') return waitReady(context, call, rest);
+  if (subcommand === 'cluster') return clusterCommand(context, rest);
+  return toolError(`Error: unknown command "${subcommand}" for "lxd"`);
 }
 
 function hasFormatFlag(release: string): boolean {
@@ -26,31 +27,31 @@ function hasFormatFlag(release: string): boolean {
   return major > 6 || (major === 6 && minor >= 3) || (major === 5 && minor === 21 && patch >= 3);
 }
 
-function sql(context: ToolContext, from: Call, words: readonly string[]): Reply {
+function sql(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
   const build = requireBuild(context.world.state, context.member.revision);
-  const plain: string[] = [];
+  const positional: string[] = [];
   let format = 'sql';
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index] ?? '';
-    if (word === '--format' || word === '-f' || word.startsWith('--format=')) {
-      if (!hasFormatFlag(build.release)) return failed('Error: unknown flag: --format');
-      format = word.includes('=') ? (word.split('=')[1] ?? '') : (words[(index += 1)] ?? '');
-    } else plain.push(word);
+  for (let index = 0; index < args.length; index += 1) {
+    const arg = args[index] ?? '';
+    if (arg === '--format' || arg === '-f' || arg.startsWith('--format=')) {
+      if (!hasFormatFlag(build.release)) return toolError('Error: unknown flag: --format');
+      format = arg.includes('=') ? (arg.split('=')[1] ?? '') : (args[(index += 1)] ?? '');
+    } else positional.push(arg);
   }
-  const [database = '', given = ''] = plain;
-  if (database !== 'local' && database !== 'global') return failed(`Error: Invalid database type`);
-  const text = given === '-' ? from.stdin : given;
-  if (text === '.sync') return done();
-  if (text === '.dump' || text === '.schema') return dump(context, from, database);
-  const reply = callApi(context, from, 'POST', '/internal/sql', JSON.stringify({ database, query: text }));
-  return afterReply(reply, (answer) => (answer.code === 0 ? done(rowsText(answer.out, format)) : answer));
+  const [database = '', given = ''] = positional;
+  if (database !== 'local' && database !== 'global') return toolError(`Error: Invalid database type`);
+  const text = given === '-' ? call.stdin : given;
+  if (text === '.sync') return toolOutput();
+  if (text === '.dump' || text === '.schema') return dump(context, call, database);
+  const reply = callApi(context, call, 'POST', '/internal/sql', JSON.stringify({ database, query: text }));
+  return mapReply(reply, (result) => (result.code === 0 ? toolOutput(formatSqlOutput(result.out, format)) : result));
 }
 
-/** Rows as INSERT statements: enough for a copy that a person can read. */
-function dump(context: ToolContext, from: Call, database: 'local' | 'global'): Reply {
-  const reply = callApi(context, from, 'POST', '/internal/sql', JSON.stringify({ database, query: 'SELECT 1' }));
-  return afterReply(reply, (answer) => {
-    if (answer.code !== 0) return answer;
+/** Dumps the rows as INSERT statements, which is enough for a human-readable copy. */
+function dump(context: ToolContext, call: ToolCall, database: 'local' | 'global'): ToolReply {
+  const reply = callApi(context, call, 'POST', '/internal/sql', JSON.stringify({ database, query: 'SELECT 1' }));
+  return mapReply(reply, (result) => {
+    if (result.code !== 0) return result;
     const tables = database === 'local' ? context.member.local : context.world.state.database;
     const lines = Object.entries(tables).flatMap(([name, table]) =>
       table.rows.map((row) => {
@@ -62,31 +63,31 @@ function dump(context: ToolContext, from: Call, database: 'local' | 'global'): R
         return `INSERT INTO ${name} VALUES(${values.join(',')});\n`;
       }),
     );
-    return done(`PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n${lines.join('')}COMMIT;\n`);
+    return toolOutput(`PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n${lines.join('')}COMMIT;\n`);
   });
 }
 
-function waitReady(context: ToolContext, from: Call, words: readonly string[]): Reply {
-  const given = /^--timeout=?(\d*)$/.exec(words[0] ?? '');
-  const seconds = Number(given?.[1] || words[1] || 0);
+function waitReady(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {
+  const given = /^--timeout=?(\d*)$/.exec(args[0] ?? '');
+  const seconds = Number(given?.[1] || args[1] || 0);
   const since = context.world.state.now;
   return () => {
     const { member, world } = context;
-    if (member.daemon?.phase === 'serving' && from.root) return done();
+    if (member.daemon?.phase === 'serving' && call.root) return toolOutput();
     if (seconds === 0 || world.state.now - since < seconds * 1000) return null;
     const last =
       member.daemon === null
-        ? `Get "http://unix.socket/internal/ready": dial unix ${SOCKET}: connect: no such file or directory`
+        ? `Get "http://unix.socket/internal/ready": dial unix ${LXD_SOCKET_PATH}: connect: no such file or directory`
         : '<nil>';
-    return failed(`Error: LXD still not running after ${String(seconds)}s timeout (${last})`);
+    return toolError(`Error: LXD still not running after ${String(seconds)}s timeout (${last})`);
   };
 }
 
-function clusterCommand(context: ToolContext, words: readonly string[]): Reply {
+function clusterCommand(context: ToolContext, args: readonly string[]): ToolReply {
   const raft = context.member.local['raft_nodes']?.rows ?? [];
-  if (words[0] === 'list-database') {
-    return done(
-      printRows(
+  if (args[0] === 'list-database') {
+    return toolOutput(
+      formatSqlRows(
         {
           Results: [
             {
@@ -100,13 +101,13 @@ function clusterCommand(context: ToolContext, words: readonly string[]): Reply {
       ),
     );
   }
-  if (words[0] === 'show') {
+  if (args[0] === 'show') {
     const roles = ['voter', 'stand-by', 'spare'];
     const members = raft.map(
       (row) =>
         `- id: ${String(row['id'])}\n  name: ${String(row['name'])}\n  address: ${String(row['address'])}\n  role: ${roles[Number(row['role'])] ?? 'unknown'}\n`,
     );
-    return done(`members:\n${members.join('')}\n`);
+    return toolOutput(`members:\n${members.join('')}\n`);
   }
-  return failed(`Error: unknown command "${words.join(' ')}" for "lxd cluster"`);
+  return toolError(`Error: unknown command "${args.join(' ')}" for "lxd cluster"`);
 }

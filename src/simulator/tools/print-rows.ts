@@ -1,8 +1,8 @@
-/** Results of `lxd sql` and of lists, printed as LXD prints them: table, csv, json. */
+/** Formats the results of `lxd sql` and of list commands as LXD does: as a table, CSV or JSON. */
 import { hasKeys } from '../json.ts';
 
-/** The metadata of `/internal/sql`. */
-export interface SqlAnswer {
+/** The `metadata` of a response from `/internal/sql`. */
+export interface SqlResponse {
   readonly Results: readonly {
     readonly type: string;
     readonly columns: readonly string[] | null;
@@ -11,11 +11,11 @@ export interface SqlAnswer {
   }[];
 }
 
-function text(value: string | number | null): string {
+function cellToText(value: string | number | null): string {
   return value === null ? '' : String(value);
 }
 
-function table(columns: readonly string[], rows: readonly (readonly string[])[]): string {
+function formatTable(columns: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = columns.map((name, index) => Math.max(name.length, ...rows.map((row) => (row[index] ?? '').length)));
   const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const line = (cells: readonly string[]): string =>
@@ -23,23 +23,23 @@ function table(columns: readonly string[], rows: readonly (readonly string[])[])
   return `${rule}${line(columns)}${rule}${rows.map((row) => line(row)).join('')}${rows.length > 0 ? rule : ''}`;
 }
 
-function csv(rows: readonly (readonly string[])[]): string {
+function formatCsv(rows: readonly (readonly string[])[]): string {
   return rows
     .map((row) => `${row.map((cell) => (/[",\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')}\n`)
     .join('');
 }
 
-export function isSqlAnswer(value: unknown): value is SqlAnswer {
+export function isSqlResponse(value: unknown): value is SqlResponse {
   return hasKeys(value, ['Results']) && Array.isArray(value['Results']);
 }
 
-export function printRows({ Results: results }: SqlAnswer, format: string): string {
+export function formatSqlRows({ Results: results }: SqlResponse, format: string): string {
   return results
     .map((result) => {
       if (format === 'json') return `${JSON.stringify(result)}\n`;
       if (result.type !== 'select') return `Rows affected: ${String(result.rows_affected ?? 0)}\n`;
-      const rows = (result.rows ?? []).map((row) => row.map(text));
-      return format === 'csv' ? csv(rows) : table(result.columns ?? [], rows);
+      const rows = (result.rows ?? []).map((row) => row.map(cellToText));
+      return format === 'csv' ? formatCsv(rows) : formatTable(result.columns ?? [], rows);
     })
     .join('');
 }

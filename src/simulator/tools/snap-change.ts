@@ -1,37 +1,48 @@
-/** How `snap` begins a change of the LXD snap: what refuses it, and who waits for it. */
-import { addChange, changeInProgress, isOpen, runningAppsText } from '../model/snapd.ts';
+/**
+ * Starts a snapd change for the fake `snap` command, including the checks that refuse it and the wait for its
+ * completion.
+ */
+import { addChange, findChangeInProgress, isChangeInProgress, formatRunningAppsError } from '../model/snapd.ts';
 import type { ChangeStep } from '../model/types.ts';
-import { done, failed, snapFailed } from './answer.ts';
-import type { Reply, ToolContext } from './answer.ts';
-import type { Words } from './snap-read.ts';
+import { toolOutput, toolError, snapError } from './answer.ts';
+import type { ToolReply, ToolContext } from './answer.ts';
+import type { SnapArgs } from './snap-read.ts';
 
-interface Wanted {
+interface ChangeSpec {
   readonly kind: string;
   readonly summary: string;
   readonly steps: readonly ChangeStep[];
 }
 
-interface Sayings {
-  /** When it is done. */
+interface ChangeMessages {
+  /** The message to print when the change succeeds. */
   readonly said: string;
-  /** What stands before the reason of a refusal. */
+  /** The prefix of the error message if the change is refused. */
   readonly refusal?: string;
 }
 
-/** Refused while another change is in progress or, where it replaces the snap, a session is open; waited for unless `--no-wait`. */
-export function begin(context: ToolContext, words: Words, wanted: Wanted, { said, refusal = '' }: Sayings): Reply {
+/**
+ * Starts a change and waits for it unless `--no-wait` is given. The change is refused if another is in progress, or if
+ * it would replace the snap while a client session is open.
+ */
+export function startSnapChange(
+  context: ToolContext,
+  args: SnapArgs,
+  spec: ChangeSpec,
+  { said, refusal = '' }: ChangeMessages,
+): ToolReply {
   const { world, member } = context;
-  const other = changeInProgress(member);
-  if (other !== null) return failed(`error: snap "lxd" has "${other.kind}" change in progress`, 10);
-  const running = wanted.steps.some((step) => step.kind === 'unlink' && !step.ignoreRunning)
-    ? runningAppsText(member)
+  const other = findChangeInProgress(member);
+  if (other !== null) return toolError(`error: snap "lxd" has "${other.kind}" change in progress`, 10);
+  const running = spec.steps.some((step) => step.kind === 'unlink' && !step.ignoreRunning)
+    ? formatRunningAppsError(member)
     : null;
-  if (running !== null) return snapFailed(`${refusal}${running}`);
-  const added = addChange(world, member, wanted);
-  if (words.flags.has('--no-wait')) return done(`${added.id}\n`);
+  if (running !== null) return snapError(`${refusal}${running}`);
+  const added = addChange(world, member, spec);
+  if (args.flags.has('--no-wait')) return toolOutput(`${added.id}\n`);
   return () => {
-    if (isOpen(added)) return null;
-    if (added.status === 'Done') return done(`${said}\n`);
-    return failed(`error: cannot perform the following tasks:\n${added.problem ?? '- Start snap "lxd" services'}`);
+    if (isChangeInProgress(added)) return null;
+    if (added.status === 'Done') return toolOutput(`${said}\n`);
+    return toolError(`error: cannot perform the following tasks:\n${added.problem ?? '- Start snap "lxd" services'}`);
   };
 }

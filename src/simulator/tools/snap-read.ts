@@ -1,85 +1,85 @@
-/** What `snap` only reads for the LXD snap: its tables, in the words and columns of snapd 2.63 to 2.68. */
-import { isOpen } from '../model/snapd.ts';
-import type { Change, ChangeStep, MemberState } from '../model/types.ts';
-import { headOf, requireBuild } from '../model/world.ts';
+/** The read-only subcommands of the fake `snap`, with the messages and table columns of snapd 2.63 to 2.68. */
+import { isChangeInProgress } from '../model/snapd.ts';
+import type { Change, ChangeStep, SimulatedMember } from '../model/types.ts';
+import { getChannelHead, requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { columns, done, failed, snapFailed, storeIsOffline } from './answer.ts';
-import type { Answer, Reply, ToolContext } from './answer.ts';
+import { formatSnapTable, toolOutput, toolError, snapError, storeOfflineError } from './answer.ts';
+import type { ToolResult, ToolReply, ToolContext } from './answer.ts';
 
-export interface Words {
+export interface SnapArgs {
   readonly verb: string;
   readonly names: readonly string[];
   readonly flags: ReadonlySet<string>;
   readonly values: ReadonlyMap<string, string>;
 }
 
-/** Null when the verb changes something. */
-export function read(context: ToolContext, words: Words): Reply | null {
+/** Runs a read-only subcommand. Returns null for any other subcommand. */
+export function runReadOnlyCommand(context: ToolContext, args: SnapArgs): ToolReply | null {
   const { world, member } = context;
-  switch (words.verb) {
+  switch (args.verb) {
     case 'version':
-      return done(
-        columns([
+      return toolOutput(
+        formatSnapTable([
           ['snap', '2.63'],
           ['snapd', '2.63'],
           ['series', '16'],
         ]),
       );
     case 'list':
-      return list(world, member, words);
+      return list(world, member, args);
     case 'services':
       return services(member);
     case 'changes':
-      return changes(world, member, words.flags.has('--abs-time'));
+      return changes(world, member, args.flags.has('--abs-time'));
     case 'change':
     case 'tasks':
-      return oneChange(world, member, words.names[0] ?? '', words.flags.has('--abs-time'));
+      return showChange(world, member, args.names[0] ?? '', args.flags.has('--abs-time'));
     case 'info':
       return info(world, member);
     case 'refresh':
-      return words.flags.has('--list') ? listRefresh(world, member, words) : null;
+      return args.flags.has('--list') ? listRefresh(world, member, args) : null;
     default:
       return null;
   }
 }
 
-function notesOf(member: MemberState, revision: string): string {
+function formatNotes(member: SimulatedMember, revision: string): string {
   const held = member.held ? ['held'] : [];
-  const words =
+  const args =
     revision === member.revision ? [...(member.cohort ? ['in-cohort'] : []), ...held] : ['disabled', ...held];
-  return words.join(',') || '-';
+  return args.join(',') || '-';
 }
 
-function list(world: World, member: MemberState, words: Words): Answer {
-  if (words.names.some((name) => name !== 'lxd')) return failed('error: no matching snaps installed');
+function list(world: World, member: SimulatedMember, args: SnapArgs): ToolResult {
+  if (args.names.some((name) => name !== 'lxd')) return toolError('error: no matching snaps installed');
   const others = member.installed.filter((revision) => revision !== member.revision);
-  const kept = words.flags.has('--all') ? others.sort((a, b) => Number(a) - Number(b)) : [];
-  const revisions = [...kept, member.revision];
+  const inactive = args.flags.has('--all') ? others.sort((a, b) => Number(a) - Number(b)) : [];
+  const revisions = [...inactive, member.revision];
   const rows = revisions.map((revision) => [
     'lxd',
     requireBuild(world.state, revision).version,
     revision,
     member.tracking.replace(/^([^/]+\/[^/]+\/).+$/, '$1…'),
     'canonical✓',
-    notesOf(member, revision),
+    formatNotes(member, revision),
   ]);
-  return done(columns([['Name', 'Version', 'Rev', 'Tracking', 'Publisher', 'Notes'], ...rows]));
+  return toolOutput(formatSnapTable([['Name', 'Version', 'Rev', 'Tracking', 'Publisher', 'Notes'], ...rows]));
 }
 
-function startup({ enabled }: Pick<MemberState['socket'], 'enabled'>): string {
+function formatStartup({ enabled }: Pick<SimulatedMember['socket'], 'enabled'>): string {
   return enabled ? 'enabled' : 'disabled';
 }
 
-function services(member: MemberState): Answer {
+function services(member: SimulatedMember): ToolResult {
   const running = member.unit.active === 'active' || member.unit.active === 'activating' ? 'active' : 'inactive';
-  return done(
-    columns([
+  return toolOutput(
+    formatSnapTable([
       ['Service', 'Startup', 'Current', 'Notes'],
-      ['lxd.activate', startup({ enabled: member.socket.enabled || member.userSocket.enabled }), 'inactive', '-'],
-      ['lxd.daemon', startup(member.socket), running, 'socket-activated'],
+      ['lxd.activate', formatStartup({ enabled: member.socket.enabled || member.userSocket.enabled }), 'inactive', '-'],
+      ['lxd.daemon', formatStartup(member.socket), running, 'socket-activated'],
       [
         'lxd.user-daemon',
-        startup(member.userSocket),
+        formatStartup(member.userSocket),
         member.userDaemonActive ? 'active' : 'inactive',
         'socket-activated',
       ],
@@ -87,7 +87,7 @@ function services(member: MemberState): Answer {
   );
 }
 
-function moment(world: World, at: number | null, absolute: boolean): string {
+function formatChangeTime(world: World, at: number | null, absolute: boolean): string {
   if (at === null) return '-';
   const iso = new Date(at).toISOString();
   if (absolute) return iso.replace(/\.\d{3}Z$/, 'Z');
@@ -96,27 +96,27 @@ function moment(world: World, at: number | null, absolute: boolean): string {
   return `${day} at ${iso.slice(11, 16)} UTC`;
 }
 
-function statusOf(one: Change): string {
-  if (isOpen(one) && one.undoing) return 'Undoing';
-  return one.status === 'Doing' && one.step === 0 && !one.begun ? 'Do' : one.status;
+function formatChangeStatus(change: Change): string {
+  if (isChangeInProgress(change) && change.undoing) return 'Undoing';
+  return change.status === 'Doing' && change.step === 0 && !change.begun ? 'Do' : change.status;
 }
 
-function changes(world: World, member: MemberState, absolute: boolean): Answer {
-  if (member.changes.length === 0) return done('', 'no changes found\n');
-  const rows = member.changes.map((one) => [
-    one.id,
-    statusOf(one),
-    moment(world, one.spawn, absolute),
-    moment(world, one.ready, absolute),
-    one.summary,
+function changes(world: World, member: SimulatedMember, absolute: boolean): ToolResult {
+  if (member.changes.length === 0) return toolOutput('', 'no changes found\n');
+  const rows = member.changes.map((change) => [
+    change.id,
+    formatChangeStatus(change),
+    formatChangeTime(world, change.spawn, absolute),
+    formatChangeTime(world, change.ready, absolute),
+    change.summary,
   ]);
-  return done(`${columns([['ID', 'Status', 'Spawn', 'Ready', 'Summary'], ...rows])}\n`);
+  return toolOutput(`${formatSnapTable([['ID', 'Status', 'Spawn', 'Ready', 'Summary'], ...rows])}\n`);
 }
 
-/** As the files of a rehearsal have it. */
-const SIZE = '32MB';
+/** The size of the simulator's fake snap files. */
+const SNAP_SIZE = '32MB';
 
-const STEP_WORDS: Readonly<Record<ChangeStep['kind'], string>> = {
+const TASK_SUMMARIES: Readonly<Record<ChangeStep['kind'], string>> = {
   stop: 'Stop snap "lxd" services',
   unlink: 'Make current revision for snap "lxd" unavailable',
   copy: 'Copy snap "lxd" data',
@@ -127,45 +127,48 @@ const STEP_WORDS: Readonly<Record<ChangeStep['kind'], string>> = {
   stuck: 'Download snap "lxd"',
 };
 
-function stepStatus(one: Change, index: number): string {
-  if (!isOpen(one) || index < one.step) return one.undoing ? 'Undone' : 'Done';
-  const [now, later] = one.undoing ? (['Undoing', 'Undo'] as const) : (['Doing', 'Do'] as const);
-  return index === one.step && one.begun ? now : later;
+function formatTaskStatus(change: Change, index: number): string {
+  if (!isChangeInProgress(change) || index < change.step) return change.undoing ? 'Undone' : 'Done';
+  const [now, later] = change.undoing ? (['Undoing', 'Undo'] as const) : (['Doing', 'Do'] as const);
+  return index === change.step && change.begun ? now : later;
 }
 
-/** Every revision of a rehearsal is on the disk already: none is downloaded. */
-function prepareWords(revision: string): string {
+/**
+ * Returns the summary of the "Prepare snap" task. Every revision is already on disk in the simulator, so none is
+ * downloaded.
+ */
+function formatPrepareSummary(revision: string): string {
   return `Prepare snap "/var/lib/snapd/snaps/lxd_${revision}.snap" (${revision})`;
 }
 
-function oneChange(world: World, member: MemberState, id: string, absolute: boolean): Answer {
-  const found = member.changes.find((one) => one.id === id);
-  if (found === undefined) return failed(`error: cannot find change with id "${id}"`);
+function showChange(world: World, member: SimulatedMember, id: string, absolute: boolean): ToolResult {
+  const found = member.changes.find((change) => change.id === id);
+  if (found === undefined) return toolError(`error: cannot find change with id "${id}"`);
   const rows = found.steps.map((step, index) => [
-    stepStatus(found, index),
-    moment(world, found.spawn, absolute),
-    stepStatus(found, index) === 'Done' ? moment(world, found.ready ?? found.spawn, absolute) : '-',
-    STEP_WORDS[step.kind],
+    formatTaskStatus(found, index),
+    formatChangeTime(world, found.spawn, absolute),
+    formatTaskStatus(found, index) === 'Done' ? formatChangeTime(world, found.ready ?? found.spawn, absolute) : '-',
+    TASK_SUMMARIES[step.kind],
   ]);
   const prepared = found.steps.flatMap((step) =>
     step.kind === 'link' && !found.undoing
       ? [
           [
             'Done',
-            moment(world, found.spawn, absolute),
-            moment(world, found.spawn, absolute),
-            prepareWords(step.revision),
+            formatChangeTime(world, found.spawn, absolute),
+            formatChangeTime(world, found.spawn, absolute),
+            formatPrepareSummary(step.revision),
           ],
         ]
       : [],
   );
-  return done(`${columns([['Status', 'Spawn', 'Ready', 'Summary'], ...prepared, ...rows])}\n`);
+  return toolOutput(`${formatSnapTable([['Status', 'Spawn', 'Ready', 'Summary'], ...prepared, ...rows])}\n`);
 }
 
-function info(world: World, member: MemberState): Answer {
+function info(world: World, member: SimulatedMember): ToolResult {
   const channels = [...new Set([member.tracking.split('/', 2).join('/'), ...Object.keys(world.state.channels ?? {})])];
-  const own = requireBuild(world.state, member.revision);
-  return done(
+  const installedBuild = requireBuild(world.state, member.revision);
+  return toolOutput(
     [
       'name:      lxd',
       'summary:   LXD - container and VM manager',
@@ -175,31 +178,34 @@ function info(world: World, member: MemberState): Answer {
       ...(member.cohort ? ['cohort:    +'] : []),
       'channels:',
       ...(member.host.settings['store.access'] === 'offline' ? [] : channels).map((channel) => {
-        const { version, revision } = requireBuild(world.state, headOf(world.state, member, channel));
-        return `  ${channel}: ${version} 2026-11-20 (${revision}) ${SIZE} -`;
+        const { version, revision } = requireBuild(world.state, getChannelHead(world.state, member, channel));
+        return `  ${channel}: ${version} 2026-11-20 (${revision}) ${SNAP_SIZE} -`;
       }),
-      `installed:   ${own.version}            (${own.revision}) ${SIZE} ${notesOf(member, member.revision)}`,
+      `installed:   ${installedBuild.version}            (${installedBuild.revision}) ${SNAP_SIZE} ${formatNotes(member, member.revision)}`,
       '',
     ].join('\n'),
   );
 }
 
-/** What the store has for the member: a table, or one sentence on standard error. A hold keeps nothing out of it. */
-function listRefresh(world: World, member: MemberState, words: Words): Reply {
-  if (words.names.length > 0) return failed('error: --list does not accept additional arguments');
+/**
+ * Simulates `snap refresh --list`: a table of updates, or one sentence on standard error. A refresh hold does not hide
+ * an update.
+ */
+function listRefresh(world: World, member: SimulatedMember, args: SnapArgs): ToolReply {
+  if (args.names.length > 0) return toolError('error: --list does not accept additional arguments');
   if (member.faults.store === 'hangs') return () => null;
   if (member.faults.store === 'refuses') {
-    return snapFailed(
+    return snapError(
       'cannot list updates: Post "https://api.snapcraft.io/v2/snaps/refresh": dial tcp: lookup api.snapcraft.io: no such host',
     );
   }
-  if (member.host.settings['store.access'] === 'offline') return storeIsOffline('cannot list updates: ');
-  const head = requireBuild(world.state, headOf(world.state, member));
-  if (head.revision === member.revision) return done('', 'All snaps up to date.\n');
-  return done(
-    columns([
+  if (member.host.settings['store.access'] === 'offline') return storeOfflineError('cannot list updates: ');
+  const head = requireBuild(world.state, getChannelHead(world.state, member));
+  if (head.revision === member.revision) return toolOutput('', 'All snaps up to date.\n');
+  return toolOutput(
+    formatSnapTable([
       ['Name', 'Version', 'Rev', 'Size', 'Publisher', 'Notes'],
-      ['lxd', head.version, head.revision, SIZE, 'canonical✓', '-'],
+      ['lxd', head.version, head.revision, SNAP_SIZE, 'canonical✓', '-'],
     ]),
   );
 }

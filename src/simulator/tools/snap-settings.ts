@@ -1,59 +1,66 @@
-/** `snap set`, `get`, `unset` of the system's settings, and `snap switch`: channel and cohort without a new revision. */
-import { addEnded, changeInProgress } from '../model/snapd.ts';
-import { columns, done, failed, snapFailed } from './answer.ts';
-import type { Answer, ToolContext } from './answer.ts';
-import type { Words } from './snap-read.ts';
+/**
+ * The fake `snap set`, `get` and `unset` for system options, and `snap switch`, which changes the channel or cohort
+ * without a refresh.
+ */
+import { addCompletedChange, findChangeInProgress } from '../model/snapd.ts';
+import { formatSnapTable, toolOutput, toolError, snapError } from './answer.ts';
+import type { ToolResult, ToolContext } from './answer.ts';
+import type { SnapArgs } from './snap-read.ts';
 
-/** A name gives its value, a part of one the table of what is below it. */
-export function get({ member }: ToolContext, { names }: Words): Answer {
+/** Prints the value of an option or, for a key prefix, a table of the options under that prefix. */
+export function get({ member }: ToolContext, { names }: SnapArgs): ToolResult {
   const [snap = '', key = ''] = names;
-  if (snap !== 'system' && snap !== 'core') return failed(`error: snap "${snap}" has no configuration`);
+  if (snap !== 'system' && snap !== 'core') return toolError(`error: snap "${snap}" has no configuration`);
   const { settings } = member.host;
-  if (settings[key] !== undefined) return done(`${settings[key]}\n`);
-  const below = Object.entries(settings).filter(([name]) => name.startsWith(`${key}.`));
-  if (below.length === 0) return snapFailed(`snap "core" has no "${key}" configuration option`);
-  return done(columns([['Key', 'Value'], ...below]));
+  if (settings[key] !== undefined) return toolOutput(`${settings[key]}\n`);
+  const nested = Object.entries(settings).filter(([name]) => name.startsWith(`${key}.`));
+  if (nested.length === 0) return snapError(`snap "core" has no "${key}" configuration option`);
+  return toolOutput(formatSnapTable([['Key', 'Value'], ...nested]));
 }
 
-export function set({ member }: ToolContext, { names }: Words): Answer {
+export function set({ member }: ToolContext, { names }: SnapArgs): ToolResult {
   const [snap = '', ...pairs] = names;
-  if (snap !== 'system' && snap !== 'core') return failed(`error: snap "${snap}" is not installed`);
+  if (snap !== 'system' && snap !== 'core') return toolError(`error: snap "${snap}" is not installed`);
   for (const pair of pairs) {
     const [key = '', value] = pair.split(/=(.*)/s);
-    if (value === undefined) return failed(`error: invalid configuration: "${pair}" (want key=value)`);
+    if (value === undefined) return toolError(`error: invalid configuration: "${pair}" (want key=value)`);
     if (key === 'store.access' && value !== 'offline' && value !== '') {
-      return snapFailed(
+      return snapError(
         `cannot perform the following tasks: - Run configure hook of "core" snap (store access can only be set to 'offline')`,
       );
     }
     if (value === '') delete member.host.settings[key];
     else member.host.settings[key] = value;
   }
-  return done();
+  return toolOutput();
 }
 
-export function unset(context: ToolContext, { names }: Words): Answer {
+export function unset(context: ToolContext, { names }: SnapArgs): ToolResult {
   for (const key of names.slice(1)) delete context.member.host.settings[key];
-  return done();
+  return toolOutput();
 }
 
-export function switchSnap({ world, member }: ToolContext, words: Words): Answer {
-  const channel = words.values.get('--channel');
-  const cohort = words.values.get('--cohort');
-  const leaves = words.flags.has('--leave-cohort');
-  if (cohort !== undefined && leaves) return failed('error: cannot specify both --cohort and --leave-cohort');
+export function switchSnap({ world, member }: ToolContext, args: SnapArgs): ToolResult {
+  const channel = args.values.get('--channel');
+  const cohort = args.values.get('--cohort');
+  const leaves = args.flags.has('--leave-cohort');
+  if (cohort !== undefined && leaves) return toolError('error: cannot specify both --cohort and --leave-cohort');
   if (channel === undefined && cohort === undefined && !leaves) {
-    return snapFailed('nothing to switch; specify --channel (and/or one of --cohort/--leave-cohort)');
+    return snapError('nothing to switch; specify --channel (and/or one of --cohort/--leave-cohort)');
   }
-  const other = changeInProgress(member);
-  if (other !== null) return failed(`error: snap "lxd" has "${other.kind}" change in progress`, 10);
+  const other = findChangeInProgress(member);
+  if (other !== null) return toolError(`error: snap "lxd" has "${other.kind}" change in progress`, 10);
   if (channel !== undefined) member.tracking = channel;
   if (cohort !== undefined || leaves) member.cohort = !leaves;
   const to = [
     channel === undefined ? '' : `the "${channel}" channel`,
     cohort === undefined ? '' : `the "${cohort}" cohort`,
   ].filter((part) => part !== '');
-  addEnded(world, member, { kind: 'switch-snap', summary: `Switch "lxd" snap to ${to.join(' and ') || 'no cohort'}` });
-  if (leaves) return done(`"lxd" left the cohort${channel === undefined ? '' : `, and switched to ${to[0] ?? ''}`}\n`);
-  return done(`"lxd" switched to ${to.join(' and ')}\n\n`);
+  addCompletedChange(world, member, {
+    kind: 'switch-snap',
+    summary: `Switch "lxd" snap to ${to.join(' and ') || 'no cohort'}`,
+  });
+  if (leaves)
+    return toolOutput(`"lxd" left the cohort${channel === undefined ? '' : `, and switched to ${to[0] ?? ''}`}\n`);
+  return toolOutput(`"lxd" switched to ${to.join(' and ')}\n\n`);
 }

@@ -1,14 +1,14 @@
 /**
- * `sqlite3` on a database that the rehearsal wrote, or a copy of one: a JSON text under the name of a database. Understands the
- * dot commands that a probe sends; a file that is cut to nothing has no tables, as with the real one.
+ * A fake `sqlite3` for the simulator's database files, which contain JSON. It supports the dot commands that a probe
+ * sends. As with the real tool, an empty file is a database without tables.
  */
-import { runSql, SqlError, type SqlDatabase, type SqlValue } from '../model/sql.ts';
-import { hasKeys, parseJson } from '../json.ts';
-import { findAutostart } from './autostart.ts';
-import { done, failed } from './answer.ts';
-import type { Answer, Call, Reply, ToolContext } from './answer.ts';
+import { executeSql, SqlError, type SqlDatabase, type SqlValue } from '../model/sql.ts';
+import { hasKeys, parseJsonAs } from '../json.ts';
+import { runAutostartQuery } from './autostart.ts';
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
 
-interface Session {
+interface SqliteSession {
   headers: boolean;
   mode: string;
   output: string | null;
@@ -18,23 +18,23 @@ interface Session {
 
 const VALUE_OPTIONS: ReadonlySet<string> = new Set(['-init', '-cmd', '-separator', '-nullvalue']);
 
-export function sqlite(context: ToolContext, call: Call): Reply {
-  const words: string[] = [];
-  const session: Session = { headers: false, mode: 'list', output: null, files: new Map(), out: '' };
+export function sqlite(context: ToolContext, call: ToolCall): ToolReply {
+  const positional: string[] = [];
+  const session: SqliteSession = { headers: false, mode: 'list', output: null, files: new Map(), out: '' };
   for (let index = 0; index < call.argv.length; index += 1) {
-    const word = call.argv[index] ?? '';
-    if (VALUE_OPTIONS.has(word)) index += 1;
-    else if (word === '-version' || word === '--version') return done('3.40.1 2022-12-28 rehearsal\n');
-    else if (word === '-csv') session.mode = 'csv';
-    else if (word === '-header') session.headers = true;
-    else if (!word.startsWith('-')) words.push(word);
+    const arg = call.argv[index] ?? '';
+    if (VALUE_OPTIONS.has(arg)) index += 1;
+    else if (arg === '-version' || arg === '--version') return toolOutput('3.40.1 2022-12-28 rehearsal\n');
+    else if (arg === '-csv') session.mode = 'csv';
+    else if (arg === '-header') session.headers = true;
+    else if (!arg.startsWith('-')) positional.push(arg);
   }
-  const [path = '', ...commands] = words;
-  const database = load(context.readFile(path));
-  if (database === null) return failed('Error: file is not a database', 26);
-  const answer = run(context, session, database, commands.length > 0 ? commands.join(';\n') : call.stdin);
+  const [path = '', ...commands] = positional;
+  const database = parseDatabase(context.readFile(path));
+  if (database === null) return toolError('Error: file is not a database', 26);
+  const scriptResult = runScript(context, session, database, commands.length > 0 ? commands.join(';\n') : call.stdin);
   const unwritten = [...session.files].filter(([file, text]) => !context.writeFile(file, text)).map(([file]) => file);
-  return unwritten.length === 0 ? answer : failed(`Error: cannot open "${unwritten.join(' ')}"`);
+  return unwritten.length === 0 ? scriptResult : toolError(`Error: cannot open "${unwritten.join(' ')}"`);
 }
 
 function isDatabase(value: unknown): value is SqlDatabase {
@@ -45,17 +45,17 @@ function isDatabase(value: unknown): value is SqlDatabase {
   );
 }
 
-/** No file, or one that was cut to nothing, is an empty database. */
-function load(text: string | null): SqlDatabase | null {
-  return text === null || text === '' ? {} : parseJson(text, isDatabase);
+/** A missing or empty file is an empty database. */
+function parseDatabase(text: string | null): SqlDatabase | null {
+  return text === null || text === '' ? {} : parseJsonAs(text, isDatabase);
 }
 
-function run(context: ToolContext, session: Session, database: SqlDatabase, input: string): Answer {
+function runScript(context: ToolContext, session: SqliteSession, database: SqlDatabase, input: string): ToolResult {
   let statement = '';
   for (const line of input.split('\n')) {
     if (statement === '' && line.startsWith('.')) {
-      const problem = dotCommand(session, line);
-      if (problem !== null) return { code: 1, out: session.out, err: `${problem}\n` };
+      const commandError = dotCommand(session, line);
+      if (commandError !== null) return { code: 1, out: session.out, err: `${commandError}\n` };
       continue;
     }
     statement += `${line}\n`;
@@ -65,10 +65,10 @@ function run(context: ToolContext, session: Session, database: SqlDatabase, inpu
     statement = '';
   }
   const error = statement.trim() === '' ? null : execute(context, session, database, statement);
-  return error === null ? done(session.out) : { code: 1, out: session.out, err: `Error: in prepare, ${error}\n` };
+  return error === null ? toolOutput(session.out) : { code: 1, out: session.out, err: `Error: in prepare, ${error}\n` };
 }
 
-function dotCommand(session: Session, line: string): string | null {
+function dotCommand(session: SqliteSession, line: string): string | null {
   const [command, argument = ''] = line.trim().split(/\s+/);
   if (command === '.headers' || command === '.header') session.headers = argument === 'on';
   else if (command === '.mode') session.mode = argument;
@@ -80,15 +80,15 @@ function dotCommand(session: Session, line: string): string | null {
   return null;
 }
 
-function execute(context: ToolContext, session: Session, database: SqlDatabase, sql: string): string | null {
+function execute(context: ToolContext, session: SqliteSession, database: SqlDatabase, sql: string): string | null {
   try {
-    const autostart = findAutostart(context.world, sql);
-    const results = autostart === null ? runSql(database, sql, context.world.state.now).results : [autostart];
+    const autostart = runAutostartQuery(context.world, sql);
+    const results = autostart === null ? executeSql(database, sql, context.world.state.now).results : [autostart];
     for (const result of results) {
       const lines = session.headers && result.rows.length > 0 ? [result.columns, ...result.rows] : result.rows;
       emit(
         session,
-        lines.map((line) => line.map((value) => cell(session, value)).join(session.mode === 'csv' ? ',' : '|')),
+        lines.map((line) => line.map((value) => formatCell(session, value)).join(session.mode === 'csv' ? ',' : '|')),
       );
     }
     return null;
@@ -98,12 +98,12 @@ function execute(context: ToolContext, session: Session, database: SqlDatabase, 
   }
 }
 
-function cell(session: Session, value: SqlValue): string {
+function formatCell(session: SqliteSession, value: SqlValue): string {
   const text = value === null ? '' : String(value);
   return session.mode === 'csv' && /[",\s]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-function emit(session: Session, lines: readonly string[]): void {
+function emit(session: SqliteSession, lines: readonly string[]): void {
   const text = lines.map((line) => `${line}${session.mode === 'csv' ? '\r\n' : '\n'}`).join('');
   if (session.output === null) session.out += text;
   else session.files.set(session.output, (session.files.get(session.output) ?? '') + text);

@@ -1,25 +1,35 @@
 /**
- * `systemctl` on the LXD snap's units, with the words and exit codes of systemd 252. What the units do is in `model/unit.ts`.
+ * A fake `systemctl` for the LXD snap's units, with the messages and exit codes of systemd 252. The units are modeled
+ * in `../model/unit.ts`.
  */
 import { killDaemon } from '../model/advance.ts';
-import { activating, stopActivation } from '../model/snapd.ts';
-import type { MemberState } from '../model/types.ts';
+import { findActivatingChange, stopActivation } from '../model/snapd.ts';
+import type { SimulatedMember } from '../model/types.ts';
 import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
 import { DAEMON_UNIT } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { done, failed } from './answer.ts';
-import type { Answer, Call, Reply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
 import { changeTimer, isTimerActive } from './timers.ts';
 
 const SOCKET = 'snap.lxd.daemon.unix.socket';
 const USER_SOCKET = 'snap.lxd.user-daemon.unix.socket';
 const USER_DAEMON = 'snap.lxd.user-daemon.service';
-/** A client that runs once at each start of the snap, and waits for LXD. */
+/** A one-shot service that runs on each start of the snap and waits for LXD. */
 const ACTIVATION = 'snap.lxd.activate.service';
 const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION];
-const CHANGES: readonly string[] = ['start', 'stop', 'restart', 'reload', 'reset-failed', 'kill', 'enable', 'disable'];
+const MUTATING_COMMANDS: readonly string[] = [
+  'start',
+  'stop',
+  'restart',
+  'reload',
+  'reset-failed',
+  'kill',
+  'enable',
+  'disable',
+];
 
-interface Words {
+interface SystemctlArgs {
   readonly verb: string;
   readonly units: readonly string[];
   readonly flags: ReadonlySet<string>;
@@ -27,88 +37,93 @@ interface Words {
   readonly signal: string;
 }
 
-function readWords(argv: readonly string[]): Words {
-  const plain: string[] = [];
+function parseSystemctlArgs(argv: readonly string[]): SystemctlArgs {
+  const positional: string[] = [];
   const flags = new Set<string>();
   const properties: string[] = [];
   let signal = 'TERM';
   for (let index = 0; index < argv.length; index += 1) {
-    const word = argv[index] ?? '';
-    const [name = '', value] = word.split(/=(.*)/s);
+    const arg = argv[index] ?? '';
+    const [name = '', value] = arg.split(/=(.*)/s);
     if (['-p', '--property', '-s', '--signal'].includes(name)) {
       if (value === undefined) index += 1;
       const given = value ?? argv[index] ?? '';
       if (name === '-s' || name === '--signal') signal = given.replace(/^SIG/, '');
       else properties.push(...given.split(','));
-    } else if (word.startsWith('-')) flags.add(name);
-    else plain.push(word);
+    } else if (arg.startsWith('-')) flags.add(name);
+    else positional.push(arg);
   }
-  const units = plain.slice(1).map((unit) => (/\.(?:service|socket|timer)$/.test(unit) ? unit : `${unit}.service`));
-  return { verb: plain[0] ?? 'list-units', units, flags, properties, signal };
+  const units = positional
+    .slice(1)
+    .map((unit) => (/\.(?:service|socket|timer)$/.test(unit) ? unit : `${unit}.service`));
+  return { verb: positional[0] ?? 'list-units', units, flags, properties, signal };
 }
 
-export function systemctl(context: ToolContext, call: Call): Reply {
+export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   const { world, member } = context;
-  const words = readWords(call.argv);
+  const args = parseSystemctlArgs(call.argv);
   const isLoaded = (unit: string): boolean => UNITS.includes(unit) || isTimerActive(member, unit);
-  if (call.argv.includes('--version')) return done('systemd 252 (252.39-1~deb12u1)\n');
-  switch (words.verb) {
+  if (call.argv.includes('--version')) return toolOutput('systemd 252 (252.39-1~deb12u1)\n');
+  switch (args.verb) {
     case 'is-active':
-      return isState(words, (unit) => activeState(member, unit), ['active'], words.units.every(isLoaded) ? 3 : 4);
+      return checkState(args, (unit) => activeState(member, unit), ['active'], args.units.every(isLoaded) ? 3 : 4);
     case 'is-failed':
-      return isState(words, (unit) => activeState(member, unit), ['failed'], 1);
+      return checkState(args, (unit) => activeState(member, unit), ['failed'], 1);
     case 'is-enabled':
-      return isState(words, (unit) => fileState(member, unit), ['enabled', 'static'], 1);
+      return checkState(args, (unit) => fileState(member, unit), ['enabled', 'static'], 1);
     case 'show':
-      return show(member, words);
+      return show(member, args);
     default:
   }
-  if (words.verb === 'daemon-reload' && call.root) return done();
-  if (!CHANGES.includes(words.verb)) return failed(`Unknown command verb ${words.verb}.`);
-  if (!call.root) return failed(`Failed to ${words.verb} ${words.units.join(' ')}: Access denied`);
-  const timer = words.units.length === 1 ? changeTimer(context, words.verb, words.units[0] ?? '') : null;
+  if (args.verb === 'daemon-reload' && call.root) return toolOutput();
+  if (!MUTATING_COMMANDS.includes(args.verb)) return toolError(`Unknown command verb ${args.verb}.`);
+  if (!call.root) return toolError(`Failed to ${args.verb} ${args.units.join(' ')}: Access denied`);
+  const timer = args.units.length === 1 ? changeTimer(context, args.verb, args.units[0] ?? '') : null;
   if (timer !== null) return timer;
-  const unknown = words.units.find((unit) => !UNITS.includes(unit));
-  return unknown === undefined ? change(world, member, words) : unknownUnit(words.verb, unknown);
+  const unknown = args.units.find((unit) => !UNITS.includes(unit));
+  return unknown === undefined ? changeUnits(world, member, args) : unknownUnit(args.verb, unknown);
 }
 
-/** What would be started is looked for on the disk; what is ended has to be loaded. */
-function unknownUnit(verb: string, unit: string): Answer {
+/**
+ * Returns systemd's error for an unknown unit. Commands that start a unit look for its file, while commands that stop
+ * one require it to be loaded.
+ */
+function unknownUnit(verb: string, unit: string): ToolResult {
   switch (verb) {
     case 'stop':
-      return failed(`Failed to stop ${unit}: Unit ${unit} not loaded.`, 5);
+      return toolError(`Failed to stop ${unit}: Unit ${unit} not loaded.`, 5);
     case 'reset-failed':
-      return failed(`Failed to reset failed state of unit ${unit}: Unit ${unit} not loaded.`);
+      return toolError(`Failed to reset failed state of unit ${unit}: Unit ${unit} not loaded.`);
     case 'kill':
-      return failed(`Failed to kill unit ${unit}: Unit ${unit} not loaded.`);
+      return toolError(`Failed to kill unit ${unit}: Unit ${unit} not loaded.`);
     case 'enable':
     case 'disable':
-      return failed(`Failed to ${verb} unit: Unit file ${unit} does not exist.`);
+      return toolError(`Failed to ${verb} unit: Unit file ${unit} does not exist.`);
     default:
-      return failed(`Failed to ${verb} ${unit}: Unit ${unit} not found.`, 5);
+      return toolError(`Failed to ${verb} ${unit}: Unit ${unit} not found.`, 5);
   }
 }
 
-function activeState(member: MemberState, unit: string): string {
+function activeState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'active';
   if (unit === DAEMON_UNIT) return member.unit.active;
-  if (unit === ACTIVATION) return activating(member) === null ? 'inactive' : 'activating';
+  if (unit === ACTIVATION) return findActivatingChange(member) === null ? 'inactive' : 'activating';
   if (unit === SOCKET) return member.socket.active ? 'active' : 'inactive';
   if (unit === USER_SOCKET) return member.userSocket.active ? 'active' : 'inactive';
   return unit === USER_DAEMON && member.userDaemonActive ? 'active' : 'inactive';
 }
 
-function subState(member: MemberState, unit: string): string {
+function subState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'waiting';
   if (unit === DAEMON_UNIT) return member.unit.sub;
-  if (unit === ACTIVATION) return activating(member) === null ? 'dead' : 'start';
+  if (unit === ACTIVATION) return findActivatingChange(member) === null ? 'dead' : 'start';
   const active = activeState(member, unit) === 'active';
   if (unit.endsWith('.socket')) return active ? (member.daemon === null ? 'listening' : 'running') : 'dead';
   return active ? 'running' : 'dead';
 }
 
-/** Services that have sockets are `static`, on or off: what is switched off is the socket. */
-function fileState(member: MemberState, unit: string): string {
+/** A socket-activated service is always `static`. Enabling and disabling apply to its socket. */
+function fileState(member: SimulatedMember, unit: string): string {
   if (isTimerActive(member, unit)) return 'enabled';
   if (!UNITS.includes(unit)) return 'not-found';
   if (unit === ACTIVATION) return member.socket.enabled || member.userSocket.enabled ? 'enabled' : 'disabled';
@@ -116,35 +131,42 @@ function fileState(member: MemberState, unit: string): string {
   return (unit === SOCKET ? member.socket : member.userSocket).enabled ? 'enabled' : 'disabled';
 }
 
-function isState(words: Words, stateOf: (unit: string) => string, good: readonly string[], otherwise: number): Answer {
-  const states = words.units.map(stateOf);
-  const quiet = words.flags.has('-q') || words.flags.has('--quiet');
-  const code = states.some((state) => good.includes(state)) ? 0 : otherwise;
+function checkState(
+  args: SystemctlArgs,
+  stateOf: (unit: string) => string,
+  accepted: readonly string[],
+  failureCode: number,
+): ToolResult {
+  const states = args.units.map(stateOf);
+  const quiet = args.flags.has('-q') || args.flags.has('--quiet');
+  const code = states.some((state) => accepted.includes(state)) ? 0 : failureCode;
   return { code, out: quiet ? '' : states.map((state) => `${state}\n`).join(''), err: '' };
 }
 
-function show(member: MemberState, words: Words): Answer {
-  const blocks = words.units.map((unit) => {
-    const facts = factsOf(member, unit);
+function show(member: SimulatedMember, args: SystemctlArgs): ToolResult {
+  const blocks = args.units.map((unit) => {
+    const unitProperties = getUnitProperties(member, unit);
     const names =
-      words.properties.length === 0
-        ? Object.keys(facts)
-        : Object.keys(facts).filter((name) => words.properties.includes(name));
+      args.properties.length === 0
+        ? Object.keys(unitProperties)
+        : Object.keys(unitProperties).filter((name) => args.properties.includes(name));
     return names
-      .map((name) => (words.flags.has('--value') ? `${facts[name] ?? ''}\n` : `${name}=${facts[name] ?? ''}\n`))
+      .map((name) =>
+        args.flags.has('--value') ? `${unitProperties[name] ?? ''}\n` : `${name}=${unitProperties[name] ?? ''}\n`,
+      )
       .join('');
   });
-  return done(blocks.join('\n'));
+  return toolOutput(blocks.join('\n'));
 }
 
-function factsOf(member: MemberState, unit: string): Readonly<Record<string, string>> {
-  const known = UNITS.includes(unit) || isTimerActive(member, unit);
+function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Record<string, string>> {
+  const isKnown = UNITS.includes(unit) || isTimerActive(member, unit);
   const common = {
     Id: unit,
-    LoadState: known ? 'loaded' : 'not-found',
+    LoadState: isKnown ? 'loaded' : 'not-found',
     ActiveState: activeState(member, unit),
     SubState: subState(member, unit),
-    UnitFileState: known ? fileState(member, unit) : '',
+    UnitFileState: isKnown ? fileState(member, unit) : '',
   };
   if (unit !== DAEMON_UNIT) return { ...common, Result: 'success' };
   return {
@@ -157,30 +179,33 @@ function factsOf(member: MemberState, unit: string): Readonly<Record<string, str
   };
 }
 
-/** Done at once or waited for, unless `--no-block`. */
-function change(world: World, member: MemberState, words: Words): Reply {
-  if (words.verb === 'reload' && words.units.includes(DAEMON_UNIT) && member.unit.active !== 'active') {
-    return failed(`${DAEMON_UNIT} is not active, cannot reload.`);
+/**
+ * Runs a state-changing command. A stop or restart of the daemon blocks until the daemon has stopped, unless
+ * `--no-block` is given.
+ */
+function changeUnits(world: World, member: SimulatedMember, args: SystemctlArgs): ToolReply {
+  if (args.verb === 'reload' && args.units.includes(DAEMON_UNIT) && member.unit.active !== 'active') {
+    return toolError(`${DAEMON_UNIT} is not active, cannot reload.`);
   }
   let warning = '';
   if (
-    words.verb === 'stop' &&
-    words.units.includes(DAEMON_UNIT) &&
-    !words.units.includes(SOCKET) &&
+    args.verb === 'stop' &&
+    args.units.includes(DAEMON_UNIT) &&
+    !args.units.includes(SOCKET) &&
     member.socket.active
   ) {
     warning = `Warning: Stopping ${DAEMON_UNIT}, but it can still be activated by:\n  ${SOCKET}\n`;
   }
-  for (const unit of words.units) act(world, member, words, unit);
-  const waits = words.units.includes(DAEMON_UNIT) && (words.verb === 'stop' || words.verb === 'restart');
-  if (!waits || words.flags.has('--no-block')) return done('', warning);
-  return () => (member.unit.stop === null ? done('', warning) : null);
+  for (const unit of args.units) applyToUnit(world, member, args, unit);
+  const waits = args.units.includes(DAEMON_UNIT) && (args.verb === 'stop' || args.verb === 'restart');
+  if (!waits || args.flags.has('--no-block')) return toolOutput('', warning);
+  return () => (member.unit.stop === null ? toolOutput('', warning) : null);
 }
 
-function act(world: World, member: MemberState, words: Words, unit: string): void {
-  const { verb } = words;
+function applyToUnit(world: World, member: SimulatedMember, args: SystemctlArgs, unit: string): void {
+  const { verb } = args;
   if (unit === DAEMON_UNIT) {
-    actOnDaemon(world, member, words);
+    applyToDaemon(world, member, args);
     return;
   }
   if (unit === ACTIVATION) {
@@ -200,9 +225,9 @@ function act(world: World, member: MemberState, words: Words, unit: string): voi
   if (verb === 'enable' || verb === 'disable') socket.enabled = verb === 'enable';
 }
 
-function actOnDaemon(world: World, member: MemberState, words: Words): void {
+function applyToDaemon(world: World, member: SimulatedMember, args: SystemctlArgs): void {
   const { unit } = member;
-  switch (words.verb) {
+  switch (args.verb) {
     case 'start':
       if (!member.socket.active) startSockets(member);
       startUnit(world, member);
@@ -225,9 +250,9 @@ function actOnDaemon(world: World, member: MemberState, words: Words): void {
       }
       return;
     case 'kill':
-      killDaemon(world, member, words.signal);
+      killDaemon(world, member, args.signal);
       return;
     default:
-    // A service without an install section can't be enabled nor disabled.
+    // A service without an install section cannot be enabled or disabled.
   }
 }

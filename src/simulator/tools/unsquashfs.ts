@@ -1,23 +1,26 @@
-/** `unsquashfs` 4.5 on the rehearsal's own snap files: what is named is unpacked, what is not in there is passed over without a word. */
-import { done, failed } from './answer.ts';
-import type { Answer, Call, ToolContext } from './answer.ts';
+/**
+ * A fake `unsquashfs` 4.5 for the simulator's snap files. It extracts the named paths and silently skips those that the
+ * snap does not contain.
+ */
+import { toolOutput, toolError } from './answer.ts';
+import type { ToolResult, ToolCall, ToolContext } from './answer.ts';
 
-export function unsquashfs({ snaps }: ToolContext, { argv }: Call): Answer {
-  const plain: string[] = [];
+export function unsquashfs({ snaps }: ToolContext, { argv }: ToolCall): ToolResult {
+  const positional: string[] = [];
   const flags = new Set<string>();
   let folder = 'squashfs-root';
   for (let index = 0; index < argv.length; index += 1) {
-    const word = argv[index] ?? '';
-    if (word === '-d' || word === '-dest') folder = argv[(index += 1)] ?? '';
-    else if (word.startsWith('-')) flags.add(word);
-    else plain.push(word);
+    const arg = argv[index] ?? '';
+    if (arg === '-d' || arg === '-dest') folder = argv[(index += 1)] ?? '';
+    else if (arg.startsWith('-')) flags.add(arg);
+    else positional.push(arg);
   }
-  const [file = '', ...wanted] = plain;
-  if (snaps.size(file) === 0) return failed(`Could not open ${file}, because No such file or directory`);
+  const [file = '', ...wanted] = positional;
+  if (snaps.size(file) === 0) return toolError(`Could not open ${file}, because No such file or directory`);
   const build = snaps.identify(file);
-  if (build === null) return failed(`FATAL ERROR: Can't find a valid SQUASHFS superblock on ${file}`);
+  if (build === null) return toolError(`FATAL ERROR: Can't find a valid SQUASHFS superblock on ${file}`);
   if (flags.has('-l'))
-    return done(
+    return toolOutput(
       snaps
         .contents(build)
         .map((name) => `${folder}/${name}\n`)
@@ -25,16 +28,16 @@ export function unsquashfs({ snaps }: ToolContext, { argv }: Call): Answer {
     );
   const names = snaps.contents(build).filter((name) => wanted.length === 0 || wanted.includes(name));
   for (const name of names) {
-    const place = `${folder}/${name}`;
-    if (snaps.size(place) > 0 && !flags.has('-f') && !flags.has('-force')) {
-      const taken = place.slice(0, place.lastIndexOf('/'));
-      return failed(`\nFATAL ERROR: dir_scan: failed to make directory ${taken}, because File exists`);
+    const target = `${folder}/${name}`;
+    if (snaps.size(target) > 0 && !flags.has('-f') && !flags.has('-force')) {
+      const existingDir = target.slice(0, target.lastIndexOf('/'));
+      return toolError(`\nFATAL ERROR: dir_scan: failed to make directory ${existingDir}, because File exists`);
     }
-    snaps.unpack(build, name, place);
+    snaps.unpack(build, name, target);
   }
-  if (flags.has('-q') || flags.has('-quiet')) return done();
+  if (flags.has('-q') || flags.has('-quiet')) return toolOutput();
   const files = String(names.length);
-  return done(
+  return toolOutput(
     `Parallel unsquashfs: Using 2 processors\n${files} inodes (${files} blocks) to write\n\n\ncreated ${files} files\n`,
   );
 }

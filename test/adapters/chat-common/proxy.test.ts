@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { goThrough, isExcepted } from '../../../src/adapters/chat-common/proxy.ts';
+import { installProxy, matchesNoProxy } from '../../../src/adapters/chat-common/proxy.ts';
 import { message } from '../../../src/chat/build.ts';
 import { TLS } from '../../support/tls.ts';
 import { closeAll, OPS, ADA, startLive } from '../discord/support/live.ts';
@@ -74,7 +74,7 @@ async function startProxy(status = 200): Promise<Proxy> {
 }
 
 function use(proxy: Proxy, except: readonly string[] = []): void {
-  const end = goThrough({ url: proxy.url, login: 'bot:p@ss', except });
+  const end = installProxy({ url: proxy.url, login: 'bot:p@ss', except });
   cleanup.push(() => Promise.resolve(end()));
 }
 
@@ -133,5 +133,5 @@ test.each([
   ['*', 'discord.com', true],
   ['', 'discord.com', false],
 ])('NO_PROXY=%s: %s is reached directly: %s', (rule, host, is) => {
-  expect(isExcepted([rule], { host, port: 443 })).toBe(is);
+  expect(matchesNoProxy([rule], { host, port: 443 })).toBe(is);
 });

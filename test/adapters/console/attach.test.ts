@@ -4,10 +4,10 @@ import { createConnection, createServer, type Server, type Socket } from 'node:n
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { findService, type AttachedService } from '../../../src/adapters/console/attach.ts';
-import { createReception, type Host, type Reception } from '../../../src/adapters/console/server.ts';
+import { connectToService, type AttachedService } from '../../../src/adapters/console/attach.ts';
+import { createConsoleServer, type ConsoleHost, type ConsoleServer } from '../../../src/adapters/console/server.ts';
 import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
-import { meetingPlace } from '../../../src/adapters/console/wire.ts';
+import { getConsoleSocketPaths } from '../../../src/adapters/console/wire.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
@@ -15,41 +15,43 @@ import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const VERSION = '1.2.3';
 let dataDir = '';
-let place: ReturnType<typeof meetingPlace>;
+let place: ReturnType<typeof getConsoleSocketPaths>;
 
 beforeEach(() => {
   const folder = makeTemporaryDirectory();
   onTestFinished(() => folder.remove());
   dataDir = folder.path;
-  place = meetingPlace(dataDir);
+  place = getConsoleSocketPaths(dataDir);
 });
 
-const find = (patienceMs = 10_000) => findService({ dataDir, version: VERSION, patienceMs });
+const find = (patienceMs = 10_000) => connectToService({ dataDir, version: VERSION, handshakeTimeoutMs: patienceMs });
 
 async function attach(): Promise<AttachedService> {
   const found = await find();
   if (found.kind !== 'attached') throw new Error(JSON.stringify(found));
-  onTestFinished(() => found.service.leave());
+  onTestFinished(() => found.service.disconnect());
   return found.service;
 }
 
 /** A service whose commands are answered by `handle`. */
-async function openReception(handle: (inbound: Inbound, chat: Reception) => Promise<unknown>): Promise<Reception> {
+async function openReception(
+  handle: (inbound: Inbound, chat: ConsoleServer) => Promise<unknown>,
+): Promise<ConsoleServer> {
   const log = createMemoryLog();
-  const reception = createReception({ dataDir, version: VERSION, osUser: 'lockstep', ids: createIds(), log });
-  const host: Host = {
+  const reception = createConsoleServer({ dataDir, version: VERSION, osUser: 'lockstep', ids: createIds(), log });
+  const host: ConsoleHost = {
     async handle(inbound) {
       await handle(inbound, reception);
       return { kind: 'handled', runs: [], background: false };
     },
     settled: () => Promise.resolve(null),
     findRun: () => Promise.resolve(null),
-    cardsOut: () => Promise.resolve(),
+    outboxIdle: () => Promise.resolve(),
     clusterNames: () => ['prod'],
   };
   reception.open(host);
   onTestFinished(() => {
-    reception.ends();
+    reception.stopAccepting();
     reception.close();
   });
   while (!existsSync(place.socket)) await new Promise(setImmediate);
@@ -110,7 +112,7 @@ test('each console gets the answers to what was typed there, and they are out be
       shown[index]?.push(message.summary);
       return { kind: 'delivered', externalId: id } as const;
     };
-    service.showOn({ platform: 'console', post, edit: post } as never);
+    service.forwardTo({ platform: 'console', post, edit: post } as never);
   }
   await Promise.all(consoles.map(({ backend }, index) => backend.handle(typed(`from ${index}`))));
   expect(shown).toEqual([['from 0'], ['from 1']]);
@@ -133,7 +135,7 @@ test('whoever leaves or no longer waits is not waited for, and what is said ther
   expect((await answered).kind).toBe('handled');
   const second = service.backend.handle(typed('wait'));
   while (waiting.length === 1) await new Promise(setImmediate);
-  service.leave();
+  service.disconnect();
   await second;
   while (!waiting[1]?.aborted) await new Promise(setImmediate);
   const address = { ...CONSOLE_ADDRESS, channel: 'console-of-yesterday' };
@@ -146,8 +148,8 @@ test('a service that ends takes nothing new, says so, and sends everybody away',
   const service = await attach();
   const shown: string[] = [];
   const post = async (_address: unknown, { message }: ReturnType<typeof card>) => shown.push(JSON.stringify(message));
-  service.showOn({ platform: 'console', post, edit: post } as never);
-  reception.ends();
+  service.forwardTo({ platform: 'console', post, edit: post } as never);
+  reception.stopAccepting();
   await service.backend.handle(typed('status'));
   expect([count, shown.join()]).toEqual([0, expect.stringContaining('Lockstep is ending')]);
   reception.close();
@@ -191,7 +193,9 @@ test('in a directory with a very long name the service runs on without consoles,
   const log = createMemoryLog();
   const long = join(dataDir, 'x'.repeat(100));
   mkdirSync(long);
-  createReception({ dataDir: long, version: VERSION, osUser: 'lockstep', ids: createIds(), log }).open({} as Host);
+  createConsoleServer({ dataDir: long, version: VERSION, osUser: 'lockstep', ids: createIds(), log }).open(
+    {} as ConsoleHost,
+  );
   expect(log.lines).toMatchObject([{ level: 'warn', fields: { reason: expect.stringContaining('longer than 103') } }]);
   expect(readdirSync(long)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Standard input as lines, and the session's own words. */
 import { Readable } from 'node:stream';
 import { afterEach, describe, expect, test } from 'vitest';
-import { linesOf } from '../../../src/adapters/console/piped.ts';
+import { readInputLines } from '../../../src/adapters/console/piped.ts';
 import { complete } from '../../../src/adapters/console/complete.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { createWorld, only, type World } from '../../app/world.ts';
@@ -10,7 +10,7 @@ import { downgradedAll } from '../../support/planning.ts';
 
 async function split(...chunks: readonly (string | Buffer)[]): Promise<readonly string[]> {
   const lines: string[] = [];
-  for await (const line of linesOf(Readable.from(chunks.map((chunk) => Buffer.from(chunk))))) lines.push(line);
+  for await (const line of readInputLines(Readable.from(chunks.map((chunk) => Buffer.from(chunk))))) lines.push(line);
   return lines;
 }
 

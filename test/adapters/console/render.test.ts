@@ -1,10 +1,10 @@
 /** Messages as a terminal shows them. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { widthOf } from '../../../src/chat/columns.ts';
+import { displayWidth } from '../../../src/chat/columns.ts';
 import { wrap } from '../../../src/adapters/console/columns.ts';
 import { renderMessage } from '../../../src/adapters/console/render.ts';
-import { COLOURED, PLAIN } from '../../../src/adapters/console/style.ts';
+import { COLORED, PLAIN } from '../../../src/adapters/console/style.ts';
 import { renderTable } from '../../../src/adapters/console/table.ts';
 import { code, fields, foldedCode, heading, message, mono, note, table, text } from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
@@ -69,7 +69,7 @@ describe('a card', () => {
   });
 
   test('says the same with colours as without', () => {
-    const coloured = renderMessage(CARD, { width: 60, style: COLOURED }).join('\n');
+    const coloured = renderMessage(CARD, { width: 60, style: COLORED }).join('\n');
     // oxlint-disable-next-line no-control-regex -- the colours that are taken off
     expect(coloured.replace(/\u001b\[[0-9;]*m/g, '')).toBe(renderMessage(CARD, PLAIN_60).join('\n'));
     expect(coloured).not.toContain('\u001b[2J');
@@ -96,8 +96,8 @@ describe('what a person copies or compares', () => {
       '  Lower the recorded number, after an',
       '  approval: /lxd recover prod --dry-run.',
     ]);
-    expect(renderMessage(card, { ...NARROW, style: COLOURED })[1]).toContain(
-      COLOURED.mono('/lxd recover prod --dry-run'),
+    expect(renderMessage(card, { ...NARROW, style: COLORED })[1]).toContain(
+      COLORED.mono('/lxd recover prod --dry-run'),
     );
   });
 
@@ -133,7 +133,7 @@ describe('wrapping', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 120 }), fc.integer({ min: 2, max: 40 }), (words, width) => {
         const lines = wrap(words, width);
-        expect(lines.every((line) => widthOf(line) <= width)).toBe(true);
+        expect(lines.every((line) => displayWidth(line) <= width)).toBe(true);
         expect(lines.join('').replaceAll(' ', '')).toBe(words.replaceAll(' ', ''));
       }),
     );
@@ -150,7 +150,7 @@ describe('wrapping', () => {
     ['🇩🇪', 2],
     ['✗ ▓░ ≠', 6],
   ])('%s takes %i columns', (signs, width) => {
-    expect(widthOf(signs)).toBe(width);
+    expect(displayWidth(signs)).toBe(width);
   });
 
   test('never cuts through a sign', () => {
@@ -161,7 +161,7 @@ describe('wrapping', () => {
 describe('a table', () => {
   test('keeps its columns aligned when it is too wide', () => {
     const lines = renderTable(['a', 'b'], [['x'.repeat(30), 'one two three four five six']], 40);
-    expect(lines.every((line) => widthOf(line) <= 40)).toBe(true);
+    expect(lines.every((line) => displayWidth(line) <= 40)).toBe(true);
     const column = (lines[1] ?? '').indexOf('one');
     expect((lines[2] ?? '').slice(column)).not.toMatch(/^\s/);
   });

@@ -10,7 +10,7 @@ import { CONSOLE_ADDRESS } from '../../../src/adapters/console/session.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
 import type { PlanData } from '../../../src/domain/json-output.ts';
 import type { RunState } from '../../../src/domain/run/run.ts';
-import type { Rendered } from '../../../src/ports/chat.ts';
+import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { Emulator } from './support/emulator.ts';
 
 interface Window {
@@ -111,7 +111,7 @@ describe('a card that still changes', () => {
     const screen = createScreen(window.stream);
     typeOn(window, screen, 'bob> status');
     screen.live('run', card('step 1'));
-    screen.lift();
+    screen.hideLiveArea();
     window.stream.write('\n');
     typeOn(window, screen, 'bob> ');
     expect(window.terminal.everything).toBe('bob> status\nstep 1\nbob>');
@@ -132,15 +132,18 @@ const PLAN: PlanData = {
 };
 
 describe('cards of a run on a screen', () => {
-  function runCard(state: RunState, words: string): Rendered {
+  function runCard(state: RunState, words: string): RenderedMessage {
     const about = { kind: 'run', run: 'r1', cluster: 'prod', strategy: 'sql-live' } as const;
     const data = { ...about, state, startsAt: null, steps: [] } as const;
     const interim = state === 'running' ? ({ interim: true } as const) : {};
     return { message: message(words, 'info', [heading(words)]), data, ...interim };
   }
 
-  const incident = (words: string): Rendered => ({ message: message(words, 'danger', [heading(words)]), data: null });
-  const PLANNED: Rendered = { message: message('a plan', 'info', [heading('a plan')]), data: PLAN };
+  const incident = (words: string): RenderedMessage => ({
+    message: message(words, 'danger', [heading(words)]),
+    data: null,
+  });
+  const PLANNED: RenderedMessage = { message: message('a plan', 'info', [heading('a plan')]), data: PLAN };
 
   function openChat(columns: number, rows: number): { readonly window: Window; readonly chat: ConsoleChat } {
     const window = openWindow(columns, rows);

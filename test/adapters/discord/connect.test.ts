@@ -126,7 +126,7 @@ describe('the connection', () => {
     const { connection, clients, sleeps } = setUp([ready, ready, ready]);
     await connection.start(() => {});
     for (const count of [2, 3]) {
-      connection.renew();
+      connection.reconnect();
       while (clients.length < count) await new Promise((resolve) => setImmediate(resolve));
     }
     await connection.stop();

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import type { Api } from '../../../src/adapters/discord/api.ts';
-import { uniqueOf } from '../../../src/adapters/discord/body.ts';
-import { createBounded } from '../../../src/adapters/chat-common/bounded.ts';
-import { createDelivering } from '../../../src/adapters/discord/deliver.ts';
-import type { Payload } from '../../../src/adapters/discord/render.ts';
-import { createReplies, type Ack } from '../../../src/adapters/discord/replies.ts';
+import type { DiscordApi } from '../../../src/adapters/discord/api.ts';
+import { buildNonceFields } from '../../../src/adapters/discord/body.ts';
+import { createBoundedMap } from '../../../src/adapters/chat-common/bounded.ts';
+import { createMessageSender } from '../../../src/adapters/discord/deliver.ts';
+import type { DiscordPayload } from '../../../src/adapters/discord/render.ts';
+import { createReplies, type InteractionResponder } from '../../../src/adapters/discord/replies.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
-import type { Address, Rendered } from '../../../src/ports/chat.ts';
+import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { apiError, createFakeApi, createListeningLog, httpError, type Asked } from './support/stand-ins.ts';
 
 const HERE: Address = { platform: 'discord', channel: '42', user: null, thread: null };
 const UNDER: Address = { ...HERE, thread: '1001' };
-const CARD: Rendered = {
+const CARD: RenderedMessage = {
   message: message('prod is in step', 'good', [heading('Status'), text('@everyone')]),
   data: null,
 };
@@ -22,13 +22,13 @@ function setUp(answers: Parameters<typeof createFakeApi>[0] = {}) {
   const { log, told } = createListeningLog();
   const time = createFakeTime();
   const replies = createReplies(time.clock, log);
-  const chat = createDelivering({ api, replies, log, actions: createBounded(10) });
+  const chat = createMessageSender({ api, replies, log, actions: createBoundedMap(10) });
   return { api, asked, told, time, replies, chat };
 }
 
 const steps = (asked: readonly Asked[]): readonly string[] =>
   asked.map(([method, where]) => `${method} ${String(where)}`);
-type Body = Parameters<Api['createMessage']>[1];
+type Body = Parameters<DiscordApi['createMessage']>[1];
 const bodyOf = (asked: Asked | undefined): Body => (asked?.[0] === 'editMessage' ? asked[3] : asked?.[2]) as Body;
 
 describe('posting', () => {
@@ -52,8 +52,8 @@ describe('posting', () => {
   });
 
   test('the nonce is the same for the same card and another for another', () => {
-    expect(uniqueOf('a')).toEqual(uniqueOf('a'));
-    expect(uniqueOf('a')).not.toEqual(uniqueOf('b'));
+    expect(buildNonceFields('a')).toEqual(buildNonceFields('a'));
+    expect(buildNonceFields('a')).not.toEqual(buildNonceFields('b'));
   });
 
   test('into the thread of a card of ours: the thread is started first, with the card’s words as its name', async () => {
@@ -200,8 +200,8 @@ describe('editing', () => {
 describe('private answers', () => {
   const PRIVATE: Address = { ...HERE, user: '5' };
 
-  function ackWith(said: string[], refuses = false): Ack {
-    const say = (how: string) => (payload: Payload) => {
+  function ackWith(said: string[], refuses = false): InteractionResponder {
+    const say = (how: string) => (payload: DiscordPayload) => {
       said.push(`${how}: ${payload.content}`);
       return refuses ? Promise.reject(apiError(404, 10_015)) : Promise.resolve(`p${said.length}`);
     };

@@ -2,12 +2,17 @@ import { PermissionFlagsBits } from 'discord.js';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { checkDiscord } from '../../../src/adapters/discord/doctor.ts';
-import { inviteUrl, missingPermissions, NEEDED, type Standing } from '../../../src/adapters/discord/permissions.ts';
-import { registrationJson } from '../../../src/adapters/discord/registration.ts';
+import {
+  buildInviteUrl,
+  listMissingPermissions,
+  REQUIRED_PERMISSIONS,
+  type PermissionContext,
+} from '../../../src/adapters/discord/permissions.ts';
+import { buildRegistrationJson } from '../../../src/adapters/discord/registration.ts';
 import { apiError, createFakeApi } from './support/stand-ins.ts';
 
-const ALL = NEEDED.reduce((sum, { flag }) => sum | flag, 0n);
-const STANDING: Standing = {
+const ALL = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, 0n);
+const STANDING: PermissionContext = {
   guildId: '900',
   userId: '1',
   isOwner: false,
@@ -24,10 +29,14 @@ const allow = (id: string, flag: bigint) => ({ id, allow: flag.toString(), deny:
 describe('permissions in a channel', () => {
   test.each([
     ['the role has all', STANDING, []],
-    ['nothing is allowed', { ...STANDING, roles: [] }, NEEDED.map(({ name }) => name)],
+    ['nothing is allowed', { ...STANDING, roles: [] }, REQUIRED_PERMISSIONS.map(({ name }) => name)],
     ['an administrator needs nothing', { ...STANDING, roles: [{ id: '77', permissions: '8' }] }, []],
     ['the owner needs nothing', { ...STANDING, roles: [], isOwner: true }, []],
-    ['a role of somebody else helps nobody', { ...STANDING, roleIds: [] }, NEEDED.map(({ name }) => name)],
+    [
+      'a role of somebody else helps nobody',
+      { ...STANDING, roleIds: [] },
+      REQUIRED_PERMISSIONS.map(({ name }) => name),
+    ],
     [
       'the channel denies it to everyone',
       { ...STANDING, overwrites: [deny('900', PermissionFlagsBits.AttachFiles)] },
@@ -49,14 +58,14 @@ describe('permissions in a channel', () => {
     [
       'what can’t be seen can’t be used',
       { ...STANDING, overwrites: [deny('900', PermissionFlagsBits.ViewChannel)] },
-      NEEDED.map(({ name }) => name),
+      REQUIRED_PERMISSIONS.map(({ name }) => name),
     ],
   ])('%s', (_, standing, missing) => {
-    expect(missingPermissions(standing)).toEqual(missing);
+    expect(listMissingPermissions(standing)).toEqual(missing);
   });
 
   test('the invite link asks for exactly these', () => {
-    const url = new URL(inviteUrl('123'));
+    const url = new URL(buildInviteUrl('123'));
     expect(BigInt(url.searchParams.get('permissions') ?? '0')).toBe(ALL);
     expect(url.searchParams.get('scope')).toBe('bot applications.commands');
     expect(url.searchParams.get('client_id')).toBe('123');
@@ -64,7 +73,7 @@ describe('permissions in a channel', () => {
 });
 
 describe('the doctor of Discord', () => {
-  const commands = registrationJson(COMMANDS);
+  const commands = buildRegistrationJson(COMMANDS);
   const channels = [{ cluster: 'prod', channel: '42' }];
   const run = (answers: Parameters<typeof createFakeApi>[0], guildId: string | null = '900') =>
     checkDiscord({ api: createFakeApi(answers).api, guildId, channels, commands });

@@ -1,6 +1,6 @@
 import { RateLimitError } from 'discord.js';
 import { describe, expect, test } from 'vitest';
-import { failureOf } from '../../../src/adapters/discord/errors.ts';
+import { toDeliveryFailure } from '../../../src/adapters/discord/errors.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { apiError, httpError } from './support/stand-ins.ts';
 
@@ -35,7 +35,7 @@ describe('what an error means for a message', () => {
     ],
     ['silence', new DOMException('This operation was aborted', 'AbortError'), /aborted/],
   ])('%s: it is tried again', (_, error, reason) => {
-    const failure = failureOf(error, AT);
+    const failure = toDeliveryFailure(error, AT);
     expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringMatching(reason) as string });
     expect(failure.kind === 'retry' ? failure.afterMs : 0).toBeGreaterThanOrEqual(1000);
   });
@@ -73,11 +73,11 @@ describe('what an error means for a message', () => {
       /403, code 999999\): New\. It is/,
     ],
   ])('%s: %s, and the reason says what to do', (kind, _, error, attempt, reason) => {
-    expect(failureOf(error, attempt)).toMatchObject({ kind, reason: expect.stringMatching(reason) as string });
+    expect(toDeliveryFailure(error, attempt)).toMatchObject({ kind, reason: expect.stringMatching(reason) as string });
   });
 
   test('no number of Discord’s own list is final but for what was deleted or belongs to others, and each has its words', () => {
-    const failures = DISCORD_CODES.map((code) => [code, failureOf(apiError(400, code), IN_THREAD)] as const);
+    const failures = DISCORD_CODES.map((code) => [code, toDeliveryFailure(apiError(400, code), IN_THREAD)] as const);
     const final = failures.filter(([, { kind }]) => kind === 'gone').map(([code]) => code);
     expect(final).toEqual([10_003, 10_008, 10_015, 10_062, 40_094, 50_005, 50_021, 50_027, 50_068]);
     for (const [code, { reason }] of failures) expect(reason, String(code)).toMatch(/^[A-Z][^{}]{15,}[.:]/);

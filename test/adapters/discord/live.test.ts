@@ -2,23 +2,23 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { registerCommands } from '../../../src/adapters/discord/index.ts';
-import { NOTE_NAME } from '../../../src/adapters/discord/registration.ts';
+import { NOTE_COMMAND_NAME } from '../../../src/adapters/discord/registration.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
 import { code, heading, message, table, text } from '../../../src/chat/build.ts';
 import type { Action } from '../../../src/chat/message.ts';
-import type { Rendered } from '../../../src/ports/chat.ts';
+import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { anyRendered, NASTY } from './support/any-message.ts';
 import { ADA, APPROVERS, BEN, closeAll, OPS, startLive } from './support/live.ts';
 
 afterEach(closeAll);
 
-const CARD: Rendered = {
+const CARD: RenderedMessage = {
   message: message('prod is in step', 'good', [heading('Status of prod'), text('Nothing to do.')]),
   data: null,
 };
-const cardWith = (action: Partial<Action>): Rendered => ({
+const cardWith = (action: Partial<Action>): RenderedMessage => ({
   ...CARD,
   message: { ...CARD.message, actions: [{ label: 'Stop', style: 'danger', token: 'TOKEN', confirm: null, ...action }] },
 });
@@ -138,7 +138,7 @@ describe('over the real library', () => {
   test('a message is handed over for the timeline without the message-content intent', async () => {
     const { server, inbound } = await startLive();
     const said = server.say(BEN, OPS, 'lxd on m1 is down since 3:10');
-    server.contextMenu(ADA, said, NOTE_NAME);
+    server.contextMenu(ADA, said, NOTE_COMMAND_NAME);
     await server.until(() =>
       server.messages(OPS, { user: ADA }).some(({ content }) => content.endsWith('Kept in the timeline.')),
     );
@@ -175,7 +175,7 @@ describe('over the real library', () => {
         { message: { ...snapshot, edited_timestamp: null, type: 0, flags: 0, mentions: [], mention_roles: [] } },
       ],
     });
-    server.contextMenu(ADA, said, NOTE_NAME);
+    server.contextMenu(ADA, said, NOTE_COMMAND_NAME);
     await handed(1);
     const body = inbound[0]?.body;
     expect(body?.kind === 'note' ? body.note.text.split('\n') : []).toEqual([
@@ -316,7 +316,7 @@ describe('what others have in the same application', () => {
     const options = { token: server.token, guildId: null, commands: COMMANDS, rest: { api: server.apiUrl } };
     expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'changed' } } });
     const names = server.world.commands.get('global')?.map(({ name }) => name);
-    expect(names).toEqual(['launch', 'deploy', 'lxd', NOTE_NAME]);
+    expect(names).toEqual(['launch', 'deploy', 'lxd', NOTE_COMMAND_NAME]);
     expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'unchanged' } } });
   });
 });

@@ -1,8 +1,12 @@
 import { SlashCommandBuilder } from 'discord.js';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
-import { NOTE_NAME, registrationJson, SLASH_NAME } from '../../../src/adapters/discord/registration.ts';
-import { differingCommands, syncCommands } from '../../../src/adapters/discord/sync.ts';
+import {
+  NOTE_COMMAND_NAME,
+  buildRegistrationJson,
+  SLASH_COMMAND_NAME,
+} from '../../../src/adapters/discord/registration.ts';
+import { listOutdatedCommands, syncCommands } from '../../../src/adapters/discord/sync.ts';
 import {
   argument,
   defineCommand,
@@ -24,7 +28,7 @@ interface Option {
 }
 
 const optionsOf = (commands: readonly Command[]): readonly Option[] => {
-  const [slash] = registrationJson(commands) as readonly { readonly options?: readonly Option[] }[];
+  const [slash] = buildRegistrationJson(commands) as readonly { readonly options?: readonly Option[] }[];
   return slash?.options ?? [];
 };
 
@@ -42,10 +46,10 @@ const shape = (params: Command['params'], more: Partial<Command> = {}): Command 
 
 describe('registration', () => {
   test('is one slash command with one sub-command per command, and the message command', () => {
-    const [slash, note] = registrationJson(COMMANDS);
-    expect(slash).toMatchObject({ name: SLASH_NAME, type: 1, contexts: [0], integration_types: [0] });
+    const [slash, note] = buildRegistrationJson(COMMANDS);
+    expect(slash).toMatchObject({ name: SLASH_COMMAND_NAME, type: 1, contexts: [0], integration_types: [0] });
     expect(optionsOf(COMMANDS).map(({ name }) => name)).toEqual(COMMANDS.map(({ name }) => name));
-    expect(note).toMatchObject({ name: NOTE_NAME, type: 3 });
+    expect(note).toMatchObject({ name: NOTE_COMMAND_NAME, type: 3 });
   });
 
   test('keeps the limits of names, descriptions, options and choices', () => {
@@ -103,8 +107,8 @@ describe('registration', () => {
   });
 
   test('a definition that Discord would not take throws here and not there', () => {
-    expect(() => registrationJson([shape({}, { name: 'Not Lower' })])).toThrow();
-    expect(() => registrationJson(Array.from({ length: 26 }, (_, at) => shape({}, { name: `c${at}` })))).toThrow();
+    expect(() => buildRegistrationJson([shape({}, { name: 'Not Lower' })])).toThrow();
+    expect(() => buildRegistrationJson(Array.from({ length: 26 }, (_, at) => shape({}, { name: `c${at}` })))).toThrow();
   });
 });
 
@@ -126,26 +130,26 @@ describe('comparison with what is registered', () => {
     );
 
   test('what the API adds and leaves out is no difference', () => {
-    const wanted = registrationJson(COMMANDS);
-    expect(differingCommands(asAnswered(wanted), wanted)).toEqual([]);
+    const wanted = buildRegistrationJson(COMMANDS);
+    expect(listOutdatedCommands(asAnswered(wanted), wanted)).toEqual([]);
   });
 
   const names = (differing: readonly { readonly name: string }[]): readonly string[] =>
     differing.map(({ name }) => name);
 
   test('a changed help text and a missing command are differences; what another program registered is none', () => {
-    const wanted = registrationJson(COMMANDS);
+    const wanted = buildRegistrationJson(COMMANDS);
     const other = new SlashCommandBuilder().setName('old').setDescription('Old').toJSON();
-    const changed = registrationJson(
+    const changed = buildRegistrationJson(
       COMMANDS.map((each, at) => (at === 0 ? { ...each, summary: 'Other words' } : each)),
     );
-    expect(names(differingCommands(asAnswered(changed), wanted))).toEqual([SLASH_NAME]);
-    expect(differingCommands([...asAnswered(wanted), other], wanted)).toEqual([]);
-    expect(names(differingCommands([], wanted))).toEqual([SLASH_NAME, NOTE_NAME]);
+    expect(names(listOutdatedCommands(asAnswered(changed), wanted))).toEqual([SLASH_COMMAND_NAME]);
+    expect(listOutdatedCommands([...asAnswered(wanted), other], wanted)).toEqual([]);
+    expect(names(listOutdatedCommands([], wanted))).toEqual([SLASH_COMMAND_NAME, NOTE_COMMAND_NAME]);
   });
 
   test('puts only when something differs', async () => {
-    const wanted = registrationJson(COMMANDS);
+    const wanted = buildRegistrationJson(COMMANDS);
     const puts: unknown[] = [];
     let there: readonly object[] = [];
     const api = {
@@ -158,7 +162,7 @@ describe('comparison with what is registered', () => {
     };
     expect(await syncCommands(api, '1', '2', wanted)).toEqual({
       kind: 'changed',
-      names: [SLASH_NAME, NOTE_NAME],
+      names: [SLASH_COMMAND_NAME, NOTE_COMMAND_NAME],
       commands: 2,
     });
     expect(await syncCommands(api, '1', '2', wanted)).toEqual({ kind: 'unchanged', commands: 2 });

@@ -33,7 +33,7 @@ describe('rendering for Discord', () => {
         const payload = renderPayload(rendered);
         expect(findViolations(payload)).toEqual([]);
         const shown = payload.embeds.map(({ description }) => description ?? '').join('\n');
-        expect(shown.includes('-# Not shown here: ')).toBe(payload.fell.length > 0);
+        expect(shown.includes('-# Not shown here: ')).toBe(payload.omitted.length > 0);
       }),
       { numRuns: 150 },
     );
@@ -65,7 +65,7 @@ describe('rendering for Discord', () => {
         const whole = payload.embeds.map(({ description }) => description ?? '').join('\n');
         expect(whole.split('```')).toHaveLength(3);
         expect(readMarkdown(whole).bare.split('\n').slice(-1)).toEqual(
-          payload.fell.length === 0 ? ['after'] : [expect.stringContaining('Not shown')],
+          payload.omitted.length === 0 ? ['after'] : [expect.stringContaining('Not shown')],
         );
       }),
       { numRuns: 150 },
@@ -80,7 +80,7 @@ describe('rendering for Discord', () => {
         message('Members', 'info', [table(['name', ...cells.map(() => 'a')], [[head, ...cells]])]),
       );
       const shown = payload.embeds.map(({ description }) => description ?? '').join('\n');
-      expect(payload.fell).not.toEqual([]);
+      expect(payload.omitted).not.toEqual([]);
       expect(findActing(readMarkdown(shown).bare.replace(/^-# /gm, ''))).toEqual([]);
     },
   );
@@ -96,19 +96,19 @@ describe('rendering for Discord', () => {
       message: message('Run r4k2x9a failed', 'danger', [code(lines, 'journal of m1:'), nextCommand('runs r4k2x9a')]),
       data: { kind: 'run', run: 'r4k2x9a', cluster: 'prod', strategy: 'patch-in-place', state: 'failed', steps: [] },
     });
-    expect(payload.fell).toEqual([expect.stringMatching(/^\d+ lines of “journal of m1”$/)]);
+    expect(payload.omitted).toEqual([expect.stringMatching(/^\d+ lines of “journal of m1”$/)]);
     const shown = payload.embeds.map(({ description }) => description).join('\n');
     expect(shown).toContain('`/lxd runs r4k2x9a`');
     expect(shown).toContain('Next: ');
     const kept = shown.split('\n').filter((line) => line.startsWith('line ')).length;
-    expect(payload.fell[0]).toBe(`${900 - kept} lines of “journal of m1”`);
+    expect(payload.omitted[0]).toBe(`${900 - kept} lines of “journal of m1”`);
   });
 
   test('a folded text is one line of small print that says how much it hides', () => {
     const payload = payloadOf(
       message('Plan', 'info', [foldedCode(Array.from({ length: 20 }, () => 'echo').join('\n'), '1-back-up, exactly:')]),
     );
-    expect(payload.fell).toEqual(['20 lines of “1-back-up, exactly”']);
+    expect(payload.omitted).toEqual(['20 lines of “1-back-up, exactly”']);
     expect(payload.embeds[0]?.description).toMatch(/^-# 1-back-up, exactly: 20 lines, folded\n/);
   });
 
@@ -124,7 +124,7 @@ describe('rendering for Discord', () => {
       embeds: [],
       components: [],
       files: [],
-      fell: [],
+      omitted: [],
     });
   });
 
@@ -137,7 +137,7 @@ describe('rendering for Discord', () => {
     }));
     const payload = renderPayload({ message: message('Export', 'info', []), data: null, files: [large, ...small] });
     expect(payload.files).toHaveLength(10);
-    expect(payload.fell).toEqual([
+    expect(payload.omitted).toEqual([
       'the file big.html, 11 MiB (Discord takes 10)',
       'the file 10.md (Discord takes 10 at once)',
     ]);
@@ -202,8 +202,8 @@ describe('cards as Discord gets them', () => {
       Next: \`/lxd explain prod\`",
           },
         ],
-        "fell": [],
         "files": [],
+        "omitted": [],
       }
     `);
   });

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { failureOf } from '../../../src/adapters/discord/errors.ts';
-import { REFUSALS } from '../../../src/adapters/discord/refusals.ts';
+import { toDeliveryFailure } from '../../../src/adapters/discord/errors.ts';
+import { ERROR_RULES } from '../../../src/adapters/discord/refusals.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
-import type { Rendered } from '../../../src/ports/chat.ts';
+import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
 import { ADA, BEN, closeAll, OPS, startLive } from './support/live.ts';
 import { apiError } from './support/stand-ins.ts';
@@ -12,7 +12,7 @@ afterEach(closeAll);
 
 const HERE = { platform: 'discord', channel: OPS, user: null, thread: null } as const;
 const POST = 'POST /channels/:id/messages';
-const CARD: Rendered = {
+const CARD: RenderedMessage = {
   message: message('prod is in step', 'good', [heading('Status'), text('Nothing to do.')]),
   data: null,
 };
@@ -129,8 +129,8 @@ describe('when Discord is in trouble', () => {
     });
     const codes = [...sampleOf(DISCORD_CODES), 999_999];
     for (const [at, code] of codes.entries()) {
-      const failure = failureOf(apiError(400, code), { what: 'post', channel: OPS, thread: null });
-      const passes = REFUSALS.get(code)?.kind === 'retry';
+      const failure = toDeliveryFailure(apiError(400, code), { what: 'post', channel: OPS, thread: null });
+      const passes = ERROR_RULES.get(code)?.kind === 'retry';
       server.fail(POST, { kind: 'error', status: 400, code, message: 'As Discord says' }, 3);
       const before = server.world.messages.length;
       server.slash(ADA, OPS, 'status', { cluster: 'prod' });

@@ -1,7 +1,7 @@
 /** SVG → PNG: with its own fonts, off the main thread, and never a throw. */
 import { inflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { createPicture } from '../../../src/adapters/image/resvg.ts';
+import { createImageRenderer } from '../../../src/adapters/image/resvg.ts';
 import { renderSample } from '../../support/incident-sample.ts';
 
 const SVG = (inner: string): string =>
@@ -9,12 +9,12 @@ const SVG = (inner: string): string =>
 
 describe('a picture', () => {
   test('has one and a half times the size of its drawing, for sharp screens', async () => {
-    const drawn = await createPicture().png(SVG('<rect width="10" height="10" class="ink"/>'));
+    const drawn = await createImageRenderer().png(SVG('<rect width="10" height="10" class="ink"/>'));
     expect(drawn.ok && sizeOf(drawn.value)).toEqual({ width: 300, height: 60 });
   });
 
   test('shows words on a machine without fonts', async () => {
-    const picture = createPicture();
+    const picture = createImageRenderer();
     const [blank, words] = await Promise.all([
       picture.png(SVG('')),
       picture.png(SVG('<text x="4" y="20" class="ink" font-family="DejaVu Sans">waiting</text>')),
@@ -32,7 +32,7 @@ describe('a picture', () => {
   });
 
   test('that can not be drawn is said in words', async () => {
-    const drawn = await createPicture().png('<svg');
+    const drawn = await createImageRenderer().png('<svg');
     expect(drawn.ok).toBe(false);
     expect(drawn.ok ? '' : drawn.error).not.toBe('');
   });

@@ -44,9 +44,9 @@ describe('over time', () => {
 
   test('a finding that is gone and a member that is no longer configured have no sample', async () => {
     const metrics = registry();
-    metrics.looked(aLook());
+    metrics.recordProbe(aLook());
     await metrics.read(FIGURES);
-    metrics.looked(aLook({ endedAt: LOOKED_AT + 60_000, findings: [], isInStep: true }));
+    metrics.recordProbe(aLook({ endedAt: LOOKED_AT + 60_000, findings: [], isInStep: true }));
     const [cluster] = FIGURES.clusters;
     const text = await metrics.read({ ...FIGURES, clusters: [{ ...cluster, members: ['m1'] }] });
     expect(samplesOf(text, 'lockstep_findings')).toEqual([]);
@@ -58,7 +58,7 @@ describe('over time', () => {
   test('one look that answers several is counted once, and the last whole one is remembered', async () => {
     const metrics = registry();
     for (const look of [aLook(), aLook(), aLook({ endedAt: LOOKED_AT + 1000, isComplete: false })])
-      metrics.looked(look);
+      metrics.recordProbe(look);
     const text = await metrics.read(FIGURES);
     expect(samplesOf(text, 'lockstep_look_duration_seconds_count')).toEqual(['2']);
     expect(samplesOf(text, 'lockstep_last_complete_look_timestamp_seconds')).toEqual([

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { createSlackChat, type SlackChatOptions } from '../../../src/adapters/slack/index.ts';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
-import type { Surface } from '../../../src/app/inbound/chat-api.ts';
+import type { ChatApi } from '../../../src/app/inbound/chat-api.ts';
 import type { Timers } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog, HOME, RECOVER, startTalk, type Logged } from './support.ts';
@@ -15,7 +15,7 @@ afterEach(async () => {
   for (const close of cleanup.splice(0).toReversed()) await close();
 });
 
-const SURFACE: Surface = {
+const SURFACE: ChatApi = {
   commands: [RECOVER],
   handle: () => Promise.resolve({ kind: 'handled', runs: [], background: false }),
   suggest: () => Promise.resolve([]),

@@ -1,9 +1,9 @@
 /** Posting, editing and every other way to tell people, over the strict server. */
 import { webApi } from '@slack/bolt';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { failureOf } from '../../../src/adapters/slack/errors.ts';
-import { REFUSALS } from '../../../src/adapters/slack/refusals.ts';
-import type { Address, Rendered } from '../../../src/ports/chat.ts';
+import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
+import { ERROR_RULES } from '../../../src/adapters/slack/refusals.ts';
+import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
 import { say, startTalk, type Talk, type TalkOptions } from './support.ts';
 
@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 const CHANNEL: Address = { platform: 'slack', channel: 'C1', user: null, thread: null };
-const CARD: Rendered = { message: say('prod: in step', { tone: 'good' }), data: null };
+const CARD: RenderedMessage = { message: say('prod: in step', { tone: 'good' }), data: null };
 
 function start(options: TalkOptions = {}): Promise<Talk> {
   return startTalk(cleanup, options);
@@ -52,7 +52,7 @@ test('a card is posted, edited in place, and posted once for a nonce', async () 
 test('a card whose answer was lost on the way is posted once, and says what it says by then', async () => {
   const talk = await start();
   talk.server.fail('chat.postMessage', { kind: 'lost-answer' });
-  const waiting: Rendered = { message: say('prod waits for approval'), data: null };
+  const waiting: RenderedMessage = { message: say('prod waits for approval'), data: null };
   expect(await talk.chat.post(CHANNEL, waiting, 'n1')).toMatchObject({ kind: 'retry' });
   const ts = await post(talk, CHANNEL, CARD, 'n1');
   expect(talk.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: in step' }]);
@@ -138,7 +138,7 @@ test('where the bot is not a member no use of the command’s own answer goes to
   talk.server.allowMentions('<#C1>');
   talk.server.removeBot('C1');
   await typed(talk, 'U1');
-  const progress: Rendered = { message: say('prod: asking 8 members…'), data: null, interim: true };
+  const progress: RenderedMessage = { message: say('prod: asking 8 members…'), data: null, interim: true };
   for (const nonce of ['p1', 'p2'])
     expect(await talk.chat.post(CHANNEL, progress, nonce)).toMatchObject({ kind: 'blocked' });
   for (let at = 1; at <= 6; at += 1) await post(talk, CHANNEL, { message: say(`answer ${at}`), data: null }, `a${at}`);
@@ -153,7 +153,7 @@ test('an answer that came through the command becomes a card of the channel once
   talk.server.removeBot('C1');
   await typed(talk, 'U1');
   const once = await post(talk);
-  const running: Rendered = { ...CARD, interim: true };
+  const running: RenderedMessage = { ...CARD, interim: true };
   expect(await talk.chat.edit(CHANNEL, once, running)).toMatchObject({ kind: 'blocked' });
   talk.server.invite('C1');
   const edited = await talk.chat.edit(CHANNEL, once, running);
@@ -207,13 +207,13 @@ test('whatever Slack refuses in a channel, whoever asked there is told, with the
   const talk = await start();
   const codes = [...new Set([...(SLACK_CODES['chat.postMessage'] ?? []), 'a_new_word'])];
   for (const [at, error] of codes.entries()) {
-    const { reason } = failureOf(new webApi.WebAPIPlatformError({ ok: false, error }));
+    const { reason } = toDeliveryFailure(new webApi.WebAPIPlatformError({ ok: false, error }));
     await typed(talk, 'U1');
     talk.server.fail('chat.postMessage', { kind: 'error', error }, 3);
     const before = talk.server.messages('C1').length;
     const delivery = await talk.chat.post(CHANNEL, CARD, `n${at}`);
     talk.server.fail('chat.postMessage', { kind: 'error', error }, 0);
-    if (REFUSALS.get(error)?.kind === 'retry') {
+    if (ERROR_RULES.get(error)?.kind === 'retry') {
       expect(delivery, error).toMatchObject({ kind: 'retry' });
     } else {
       expect(delivery, error).toMatchObject({ kind: 'delivered' });

@@ -1,7 +1,7 @@
 /** What Slack answers, and what becomes of the card. */
 import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
-import { failureOf } from '../../../src/adapters/slack/errors.ts';
+import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
 
 const refused = (error: string, more: object = {}): unknown =>
@@ -25,12 +25,12 @@ test.each([
   ['retry', 'ratelimited', /tried again/],
   ['retry', 'some_new_word', /some_new_word.*tried again/],
 ])('%s: %s, with a reason', (kind, code, reason) => {
-  expect(failureOf(refused(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
+  expect(toDeliveryFailure(refused(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
 });
 
 test('no word of Slack’s own lists is final but for what was deleted or can’t be changed, and each has its sentence', () => {
   const codes = [...new Set(Object.values(SLACK_CODES).flat())];
-  const failures = codes.map((code) => [code, failureOf(refused(code))] as const);
+  const failures = codes.map((code) => [code, toDeliveryFailure(refused(code))] as const);
   const final = failures.filter(([, { kind }]) => kind === 'gone').map(([code]) => code);
   expect(final.toSorted()).toEqual([
     'block_mismatch',
@@ -50,33 +50,33 @@ test('no word of Slack’s own lists is final but for what was deleted or can’
 });
 
 test('a missing scope is named, with what to click', () => {
-  const { kind, reason } = failureOf(refused('missing_scope', { needed: 'files:write', provided: 'commands' }));
+  const { kind, reason } = toDeliveryFailure(refused('missing_scope', { needed: 'files:write', provided: 'commands' }));
   expect(kind).toBe('blocked');
   expect(reason).toContain('the scope files:write. At "OAuth & Permissions"');
 });
 
 test('a rate limit waits as long as Slack says, and at least a second', () => {
-  expect(failureOf(new webApi.WebAPIRateLimitedError(30))).toMatchObject({ kind: 'retry', afterMs: 30_000 });
-  expect(failureOf(new webApi.WebAPIRateLimitedError(0))).toMatchObject({ kind: 'retry', afterMs: 1_000 });
+  expect(toDeliveryFailure(new webApi.WebAPIRateLimitedError(30))).toMatchObject({ kind: 'retry', afterMs: 30_000 });
+  expect(toDeliveryFailure(new webApi.WebAPIRateLimitedError(0))).toMatchObject({ kind: 'retry', afterMs: 1_000 });
 });
 
 test.each([503, 403, 404, 407, 408])('HTTP status %i is not Slack’s last word: it is tried again', (status) => {
-  const { kind, reason } = failureOf(new webApi.WebAPIHTTPError(status, 'no', {}));
+  const { kind, reason } = toDeliveryFailure(new webApi.WebAPIHTTPError(status, 'no', {}));
   expect(kind).toBe('retry');
   expect(reason).toContain(status < 500 ? 'a proxy perhaps' : '503');
 });
 
 test('a web page in place of an answer is not Slack’s word either', () => {
-  const failure = failureOf(refused('<!doctype html><title>Sign in</title>'));
+  const failure = toDeliveryFailure(refused('<!doctype html><title>Sign in</title>'));
   expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringContaining('not Slack, a proxy perhaps') });
 });
 
 test('an unreachable Slack names the innermost cause', () => {
   const cause = Object.assign(new Error('connect'), { code: 'ECONNREFUSED' });
   const error = new webApi.WebAPIRequestError(new Error('fetch failed', { cause }));
-  expect(failureOf(error)).toMatchObject({ kind: 'retry', reason: 'Slack can’t be reached: ECONNREFUSED.' });
+  expect(toDeliveryFailure(error)).toMatchObject({ kind: 'retry', reason: 'Slack can’t be reached: ECONNREFUSED.' });
 });
 
 test('words of Slack’s are shown, not acted on', () => {
-  expect(failureOf(refused('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
+  expect(toDeliveryFailure(refused('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
 });

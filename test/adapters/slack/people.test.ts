@@ -1,7 +1,7 @@
 /** User groups as roles: asked for once in a minute, closed when they can't be read. */
 import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
-import { createPeople, groupsNamed } from '../../../src/adapters/slack/people.ts';
+import { createPeople, extractGroupIds } from '../../../src/adapters/slack/people.ts';
 import { mayView } from '../../../src/domain/policy/policy.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
@@ -23,7 +23,7 @@ function setUp(answer: () => Promise<Readonly<Record<string, unknown>>>, groups:
     clock: time.clock,
     log: createMemoryLog(lines),
     groups,
-    homes: () => ['T1', 'E1'],
+    workspaceIds: () => ['T1', 'E1'],
   });
   return { time, lines, calls, people };
 }
@@ -60,19 +60,19 @@ test('who comes with an id alone is asked for once; without the scope nobody is,
   const known = setUp(() => Promise.resolve({ users: [], user: { id: 'U2', name: 'ben' } }));
   const ben = { id: 'U2', name: null, team: null };
   expect((await known.people.find(ben)).displayName).toBe('ben');
-  expect(await known.people.nameOf('U2')).toBe('ben');
-  expect(await known.people.nameOf('Alertmanager')).toBe('Alertmanager');
+  expect(await known.people.resolveName('U2')).toBe('ben');
+  expect(await known.people.resolveName('Alertmanager')).toBe('Alertmanager');
   expect(known.calls.filter((method) => method === 'users.info')).toHaveLength(1);
   const refused = setUp(() => Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: 'missing_scope' })));
-  expect([await refused.people.nameOf('U2'), await refused.people.nameOf('U3')]).toEqual(['U2', 'U3']);
+  expect([await refused.people.resolveName('U2'), await refused.people.resolveName('U3')]).toEqual(['U2', 'U3']);
   expect(refused.calls).toEqual(['users.info']);
   refused.time.advance(60 * 60_000);
-  await refused.people.nameOf('U3');
+  await refused.people.resolveName('U3');
   expect(refused.calls).toHaveLength(2);
 });
 
 test('only user groups of Slack are asked for, each once', () => {
-  expect(groupsNamed(['*', 'slack:U1', 'slack:group:S01', 'discord:role:4', 'slack:group:S01'])).toEqual(['S01']);
+  expect(extractGroupIds(['*', 'slack:U1', 'slack:group:S01', 'discord:role:4', 'slack:group:S01'])).toEqual(['S01']);
 });
 
 test('what Slack would not say is asked again, and members count on meanwhile, but not for ever', async () => {

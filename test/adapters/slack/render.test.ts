@@ -1,11 +1,11 @@
 /** Any message renders within Slack's limits and says what was cut; any remote text is shown and does nothing. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { fence } from '../../../src/adapters/chat-common/fenced.ts';
-import { escapeText, fenceLines, LOOK_ALIKE, unescapeInput } from '../../../src/adapters/slack/escape.ts';
+import { wrapInFence } from '../../../src/adapters/chat-common/fenced.ts';
+import { escapeText, toFenceLines, LOOKALIKES, unescapeInput } from '../../../src/adapters/slack/escape.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import type { Action, Block, Inline, Message } from '../../../src/chat/message.ts';
-import { visibleLine, visibleLines } from '../../../src/chat/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../../../src/chat/visible.ts';
 import { checkMessage } from '../../support/slack/check-message.ts';
 import { readMrkdwn } from '../../support/slack/mrkdwn.ts';
 
@@ -135,7 +135,7 @@ function seen(mrkdwn: string): string {
 
 function fold(text: string): string {
   let folded = text;
-  for (const [mark, alike] of Object.entries(LOOK_ALIKE)) folded = folded.replaceAll(alike, mark);
+  for (const [mark, alike] of Object.entries(LOOKALIKES)) folded = folded.replaceAll(alike, mark);
   return folded;
 }
 
@@ -144,7 +144,7 @@ describe('remote text', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const text = new TextDecoder().decode(bytes);
-        expect(seen(escapeText(text))).toBe(fold(visibleLine(text)));
+        expect(seen(escapeText(text))).toBe(fold(toVisibleLine(text)));
       }),
     );
   });
@@ -157,9 +157,9 @@ describe('remote text', () => {
           fc.uint8Array({ maxLength: 200 }).map((bytes) => new TextDecoder().decode(bytes)),
         ),
         (text) => {
-          const lines = fenceLines(text);
-          expect(seen(lines.join('\n'))).toBe(fold(visibleLines(text).join('\n')));
-          expect(fence(lines).split('```')).toHaveLength(3);
+          const lines = toFenceLines(text);
+          expect(seen(lines.join('\n'))).toBe(fold(toVisibleLines(text).join('\n')));
+          expect(wrapInFence(lines).split('```')).toHaveLength(3);
           expect(lines.join('')).not.toMatch(/[<>]/);
         },
       ),

@@ -1,12 +1,12 @@
 /** A Slack chat over the strict test server, and an app whose answers a test gives. */
 import { createServer } from 'node:net';
 import { createSlackChat } from '../../../src/adapters/slack/index.ts';
-import type { Receive } from '../../../src/adapters/slack/connect.ts';
+import type { ReceiveMode } from '../../../src/adapters/slack/connect.ts';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { defineCommand, option, requiredArgument } from '../../../src/app/parser/command-definition.ts';
-import type { ChatAdapter, Surface } from '../../../src/app/inbound/chat-api.ts';
+import type { ChatAdapter, ChatApi } from '../../../src/app/inbound/chat-api.ts';
 import type { Message } from '../../../src/chat/message.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { Log, LogFields } from '../../../src/ports/system.ts';
@@ -70,7 +70,7 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
   server.addUser('U2', 'ben');
   server.addChannel('C1', 'ops', ['U1', 'U2']);
   const port = options.port ?? 0;
-  const receive: Receive =
+  const receive: ReceiveMode =
     options.mode === 'http'
       ? { kind: 'http', signingSecret: server.signingSecret, port }
       : { kind: 'socket', appToken: server.appToken };
@@ -98,7 +98,7 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
   return talk;
 }
 
-function surfaceOf(talk: Talk, home: Message): Surface {
+function surfaceOf(talk: Talk, home: Message): ChatApi {
   return {
     commands: [RECOVER],
     async handle(inbound) {

@@ -1,7 +1,7 @@
 /** The real SDK over the strict server: what people do reaches the app once, and answers reach people. */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
-import { SHORTCUT } from '../../../src/adapters/slack/registration.ts';
+import { SHORTCUT_CALLBACK_ID } from '../../../src/adapters/slack/registration.ts';
 import { homeMessage } from '../../../src/chat/views/home.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { freePort, HOME, say, startTalk, type Talk } from './support.ts';
@@ -122,7 +122,7 @@ test('a button that asks for words opens a form, and the words come with the tok
 test('the shortcut hands the message over with its author, time and link', async () => {
   const talk = await startTalk(cleanup);
   const said = talk.server.say('U2', 'C1', 'm1 is &lt;slow&gt;');
-  const inbound = await heard(talk, () => talk.server.shortcut('U1', said, SHORTCUT));
+  const inbound = await heard(talk, () => talk.server.shortcut('U1', said, SHORTCUT_CALLBACK_ID));
   expect(inbound.body).toMatchObject({ kind: 'note', note: { text: 'm1 is <slow>', author: 'ben' } });
   expect(inbound.address.thread).toBe(said.ts);
   expect(JSON.stringify(inbound.body)).toContain('https://');
@@ -189,7 +189,7 @@ test('people of another workspace are guests, however they ask', async () => {
     (who: string) => talk.server.command(who, 'C1', 'status prod'),
     (who: string) => talk.server.mention(who, 'C1', 'status prod'),
     (who: string) => talk.server.click(who, { channel: 'C1', ts }, 'Approve'),
-    (who: string) => talk.server.shortcut(who, said, SHORTCUT),
+    (who: string) => talk.server.shortcut(who, said, SHORTCUT_CALLBACK_ID),
   ]) {
     expect((await heard(talk, () => act('U9'))).person.isGuest).toBe(true);
     expect((await heard(talk, () => act('U1'))).person.isGuest).toBeUndefined();

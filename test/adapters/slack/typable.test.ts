@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withMentions } from '../../../src/adapters/slack/typable.ts';
+import { withMentionCommands } from '../../../src/adapters/slack/typable.ts';
 import { fields, message, mono, nextCommand, text } from '../../../src/chat/build.ts';
 
 test('a command reads as it can be typed in a thread, and nothing else is changed', () => {
@@ -8,10 +8,7 @@ test('a command reads as it can be typed in a thread, and nothing else is change
     fields([['Then', [mono('/lxd recover prod'), ' on ', mono('/lxdx')]]]),
     nextCommand('explain prod'),
   ]);
-  expect(JSON.stringify(withMentions(card).blocks).match(/@?\/?lx?d?\w* \w+ prod|@lockstep \w+ prod|\/lxdx/g)).toEqual([
-    '/lxd status prod',
-    '@lockstep recover prod',
-    '/lxdx',
-    '@lockstep explain prod',
-  ]);
+  expect(
+    JSON.stringify(withMentionCommands(card).blocks).match(/@?\/?lx?d?\w* \w+ prod|@lockstep \w+ prod|\/lxdx/g),
+  ).toEqual(['/lxd status prod', '@lockstep recover prod', '/lxdx', '@lockstep explain prod']);
 });

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { judgeArchives } from '../../../src/adapters/sqlite/archive-audit.ts';
+import { verifyArchives } from '../../../src/adapters/sqlite/archive-audit.ts';
 import { readArchive, type Archive } from '../../../src/adapters/sqlite/archive-file.ts';
 import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
@@ -53,7 +53,7 @@ async function requireWhole(name: string): Promise<Archive> {
 async function judge(expected?: string) {
   const reader = openAudit(folder.path).value;
   try {
-    return await judgeArchives(file('archive'), reader, expected);
+    return await verifyArchives(file('archive'), reader, expected);
   } finally {
     reader.close();
   }

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { entryHash, GENESIS_HASH } from '../../../src/domain/timeline/timeline-chain.ts';
+import { computeEntryHash, GENESIS_HASH } from '../../../src/domain/timeline/timeline-chain.ts';
 import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 
@@ -90,7 +90,7 @@ describe('the chain', () => {
     let previous = GENESIS_HASH;
     const sql = entries.map((entry) => {
       const forged = { ...entry, text: `forged ${entry.text}` };
-      const hash = entryHash(previous, forged);
+      const hash = computeEntryHash(previous, forged);
       const set = `text = '${forged.text}', previous_hash = '${previous}', hash = '${hash}'`;
       previous = hash;
       return `UPDATE timeline SET ${set} WHERE sequence = ${entry.sequence};`;

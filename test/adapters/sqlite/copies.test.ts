@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { copyOut } from '../../../src/adapters/sqlite/copies.ts';
+import { backUpDatabase } from '../../../src/adapters/sqlite/copies.ts';
 import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
@@ -48,7 +48,7 @@ const back = (from: string, name: string) =>
 test('a copy is made while the store is written, and holds what was there at that moment', async () => {
   const store = open('data');
   await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
-  const copied = copyOut(place('data'), place('copy'));
+  const copied = backUpDatabase(place('data'), place('copy'));
   expect(copied).toMatchObject({ ok: true, value: { ok: true, head: { sequence: 2 } } });
   await store.appendTimeline([anEntry('three')], T0);
   await store.close();
@@ -65,7 +65,7 @@ test('a copy is made while the store is written, and holds what was there at tha
 test('the write-ahead log of a killed process is set aside with its database, and not written into the copy', async () => {
   const store = open('other');
   await store.appendTimeline([anEntry('good')], T0);
-  copyOut(place('other'), place('copy'));
+  backUpDatabase(place('other'), place('copy'));
   await store.close();
   const killed = startStoreProcess({ word: 'race', dataDir: place('data') });
   await killed.until((event) => event.kind === 'committed');
@@ -95,7 +95,7 @@ test('no run of a backup continues: one that has sent a change is paused for a n
     if (name === 'a')
       await store.recordIntent({ run: run.id, step: step.id, member: step.member, at: T0, entries: [] });
   }
-  copyOut(place('data'), place('copy'));
+  backUpDatabase(place('data'), place('copy'));
   await store.close();
   const { prepared } = (await back('copy', 'data')).value;
   expect(Object.fromEntries(prepared.map(({ cluster, state }) => [cluster, state]))).toEqual({
@@ -128,7 +128,7 @@ test('a restore includes what is in the write-ahead log of its source, also onto
 test('a backup leaves a file with the name of its temporary one alone', async () => {
   await open('data').close();
   writeFileSync(place('copy.part'), 'mine');
-  expect(copyOut(place('data'), place('copy')).ok).toBe(true);
+  expect(backUpDatabase(place('data'), place('copy')).ok).toBe(true);
   expect(readFileSync(place('copy.part'), 'utf8')).toBe('mine');
 });
 
@@ -151,7 +151,7 @@ test('with any one page of a backup zeroed, a restore either has all data or cha
   const fixture = new URL('../../fixtures/data/format-6/lockstep.db.gz', import.meta.url);
   mkdirSync(place('source'));
   writeFileSync(place('source/lockstep.db'), gunzipSync(readFileSync(fixture)));
-  copyOut(place('source'), place('copy'));
+  backUpDatabase(place('source'), place('copy'));
   await back('copy', 'whole');
   const whole = contentOf(place('whole/lockstep.db'));
   const good = open('data');
@@ -175,8 +175,8 @@ test('with any one page of a backup zeroed, a restore either has all data or cha
 test('refused, and nothing is touched: a directory in use, a file that is there, another program’s, one whose chain was changed', async () => {
   const store = open('data');
   await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
-  copyOut(place('data'), place('copy'));
-  expect(copyOut(place('data'), place('copy'))).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
+  backUpDatabase(place('data'), place('copy'));
+  expect(backUpDatabase(place('data'), place('copy'))).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
   expect(await back('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
   await store.close();
 
@@ -195,11 +195,11 @@ test('refused, and nothing is touched: a directory in use, a file that is there,
 test('what is wrong with the file is said of the file, and not of the data', async () => {
   const store = open('data');
   await store.appendTimeline([anEntry('one')], T0);
-  expect(copyOut(place('data'), place('absent/copy'))).toMatchObject({
+  expect(backUpDatabase(place('data'), place('absent/copy'))).toMatchObject({
     ok: false,
     error: { code: 'bad-argument', text: expect.stringContaining(place('absent/copy')) },
   });
-  copyOut(place('data'), place('copy'));
+  backUpDatabase(place('data'), place('copy'));
   await store.close();
   writeFileSync(place('cut'), readFileSync(place('copy')).subarray(0, 20_000));
   writeFileSync(place('empty'), '');
@@ -216,7 +216,7 @@ test('what root puts back belongs to whom the directory belongs to, who runs the
   const owner = isRoot ? 65_534 : (process.getuid?.() ?? 0);
   const store = open('data');
   await store.appendTimeline([anEntry('one')], T0);
-  copyOut(place('data'), place('copy'));
+  backUpDatabase(place('data'), place('copy'));
   await store.close();
   mkdirSync(place('theirs'), { mode: 0o700 });
   if (isRoot) chownSync(place('theirs'), owner, owner);

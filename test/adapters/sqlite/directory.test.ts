@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { openStore, type OpenStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
+import { openStore, type OpenStoreOptions, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { startStoreProcess, type StoreProcess } from '../../support/sqlite/start-store-process.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -26,11 +26,11 @@ function start(
   return process;
 }
 
-function open(changes: Partial<OpenStore> = {}): ReturnType<typeof openStore> {
+function open(changes: Partial<OpenStoreOptions> = {}): ReturnType<typeof openStore> {
   return openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 }, lockWaitMs: 0, ...changes });
 }
 
-function requireOpen(changes: Partial<OpenStore> = {}): SqliteStore {
+function requireOpen(changes: Partial<OpenStoreOptions> = {}): SqliteStore {
   const opened = open(changes);
   if (!opened.ok) throw new Error(opened.error.text);
   return opened.value;

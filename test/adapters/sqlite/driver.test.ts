@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { DRIVER, DriverError, driverFor, loadDriver } from '../../../src/adapters/sqlite/driver.ts';
-import { describeStorageError } from '../../../src/adapters/sqlite/sqlite-problem.ts';
+import { DRIVER, DriverError, selectDriver, loadDriver } from '../../../src/adapters/sqlite/driver.ts';
+import { toStorageProblem } from '../../../src/adapters/sqlite/sqlite-problem.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -16,7 +16,7 @@ test.each([
   ['24.15.1', 'better-sqlite3'],
   ['26.0.0', 'better-sqlite3'],
 ])('Node.js %s runs %s', (version, name) => {
-  expect(driverFor(version)).toBe(name);
+  expect(selectDriver(version)).toBe(name);
 });
 
 describe('the lockfile', () => {
@@ -85,7 +85,7 @@ the module (for instance, using \`npm rebuild\` or \`npm install\`).`);
       loadDriver(createRequire(join(folder.path, 'here.js')));
     } catch (error) {
       expect(error).toBeInstanceOf(DriverError);
-      return describeStorageError(error, '/data');
+      return toStorageProblem(error, '/data');
     }
     throw new Error('it was loaded');
   }

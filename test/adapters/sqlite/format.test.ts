@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, statSync, truncateSync, writeFileSync } fro
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openDatabase, type Database } from '../../../src/adapters/sqlite/driver.ts';
-import { openStore, type OpenStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
+import { openStore, type OpenStoreOptions, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
 import type { Problem } from '../../../src/domain/common/problem.ts';
 import { StoreError } from '../../../src/ports/store.ts';
 import { aDraft, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from '../../contract/store-fixtures.ts';
@@ -22,11 +22,11 @@ afterEach(async () => {
   folder.remove();
 });
 
-function open(changes: Partial<OpenStore> = {}): ReturnType<typeof openStore> {
+function open(changes: Partial<OpenStoreOptions> = {}): ReturnType<typeof openStore> {
   return openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 }, lockWaitMs: 0, ...changes });
 }
 
-function requireOpen(changes: Partial<OpenStore> = {}): SqliteStore {
+function requireOpen(changes: Partial<OpenStoreOptions> = {}): SqliteStore {
   const opened = open(changes);
   if (!opened.ok) throw new Error(opened.error.text);
   isOpen.push(opened.value);

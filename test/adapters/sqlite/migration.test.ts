@@ -11,12 +11,12 @@ import { openAudit } from '../../../src/adapters/sqlite/audit.ts';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from '../../../src/adapters/sqlite/migrations.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { backupsOf } from '../../../src/chat/views/backups.ts';
-import { explanationWords } from '../../../src/messages/runs/run.ts';
-import { planWords, type PlanWords } from '../../../src/messages/plans/index.ts';
-import { stageTitle } from '../../../src/messages/plans/stages.ts';
-import { stepWords } from '../../../src/messages/runs/step.ts';
-import { digest } from '../../../src/domain/plan/digest.ts';
+import { listBackups } from '../../../src/chat/views/backups.ts';
+import { formatRunExplanation } from '../../../src/messages/runs/run.ts';
+import { formatPlan, type PlanText } from '../../../src/messages/plans/index.ts';
+import { formatStageTitle } from '../../../src/messages/plans/stages.ts';
+import { formatStepNote } from '../../../src/messages/runs/step.ts';
+import { computePlanDigest } from '../../../src/domain/plan/digest.ts';
 import { ADDRESS, anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 
@@ -88,15 +88,15 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const stored = contentOf('step', columns).rows as { note: string | null; says?: string | null }[];
     // From the sixth format on, what it says is kept as values.
     const before = stored.map(({ says, ...step }) =>
-      says == null ? step : { ...step, note: stepWords(JSON.parse(says)) },
+      says == null ? step : { ...step, note: formatStepNote(JSON.parse(says)) },
     );
     const store = open();
     const runs = await store.listRuns({});
     const notes = runs.flatMap((run) => run.steps.map(({ id, member, note }) => ({ run: run.id, id, member, note })));
-    const words = notes.map(({ note, ...step }) => ({ ...step, note: note === null ? null : stepWords(note) }));
+    const words = notes.map(({ note, ...step }) => ({ ...step, note: note === null ? null : formatStepNote(note) }));
     expect(words).toHaveLength(before.length);
     expect(words).toEqual(expect.arrayContaining(before));
-    expect(backupsOf(runs[0]!, null).map(({ member, restorable }) => [member, restorable])).toEqual([
+    expect(listBackups(runs[0]!, null).map(({ member, restorable }) => [member, restorable])).toEqual([
       ['m1', false],
       ['m2', false],
       ['m3', false],
@@ -107,16 +107,16 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
   test('says of its plan what it said then, and an approval of it counts as before', async () => {
     unpack(format);
     const [stored] = contentOf('run', ['id', 'plan']).rows as readonly { plan: string }[];
-    const then = JSON.parse(stored!.plan) as Omit<PlanWords, 'around'> & {
+    const then = JSON.parse(stored!.plan) as Omit<PlanText, 'around'> & {
       around?: readonly string[];
       stages: readonly { title: string }[];
     };
     const store = open();
     const [run] = await store.listRuns({ limit: 1 });
     const { plan, compiled } = run!;
-    expect(digest(plan, compiled)).toBe(run!.digest);
-    const words = planWords(plan);
-    const titles = plan.stages.map((stage) => stageTitle(plan, stage));
+    expect(computePlanDigest(plan, compiled)).toBe(run!.digest);
+    const words = formatPlan(plan);
+    const titles = plan.stages.map((stage) => formatStageTitle(plan, stage));
     const { outage, instances, irreversible, rollback, warnings, around = [] } = format < 6 ? then : words;
     expect(words).toEqual({ outage, instances, irreversible, rollback, warnings, around });
     const texts = [outage, instances, rollback, ...warnings, ...titles];
@@ -188,7 +188,7 @@ test('a run that an older format left paused or rejected says why, and what to d
   db.close();
   const store = open();
   const [paused, rejected] = await store.listRuns({});
-  expect([paused!.state, explanationWords(paused!)]).toEqual(['paused', why]);
+  expect([paused!.state, formatRunExplanation(paused!)]).toEqual(['paused', why]);
   expect(paused!.explanation?.at(-1)).toEqual({ code: 'way-text', text: '/lxd abort r1' });
   expect(rejected).toMatchObject({
     state: 'rejected',

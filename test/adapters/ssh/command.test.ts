@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { BEGIN_LINE, envelopeOf } from '../../../src/lxd/envelope.ts';
+import { BEGIN_LINE, buildEnvelope } from '../../../src/lxd/envelope.ts';
 import { isSudoRefusal } from '../../../src/lxd/parse/sudo.ts';
 import { stderrOf, stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -70,7 +70,7 @@ const LOGIN_SHELLS = ['sh', 'bash', 'dash', 'zsh', 'fish', 'tcsh', 'csh'].filter
 
 describe.each(LOGIN_SHELLS)('the login shell %s', (shell) => {
   const text = `printf '%s' '${EVERY_CHARACTER.replaceAll("'", '')}'\nwc -c\nexit 5\n\n`;
-  const { command, input } = envelopeOf(text, { sudo: false });
+  const { command, input } = buildEnvelope(text, { sudo: false });
   const run = (bytes: Uint8Array) => spawnSync(`/bin/${shell}`, ['-c', command], { input: bytes, encoding: 'utf8' });
 
   test('runs a whole text, which finds its standard input empty', () => {

@@ -1,6 +1,6 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { fingerprintOf } from '../../../src/adapters/ssh/known-hosts.ts';
+import { computeFingerprint } from '../../../src/adapters/ssh/known-hosts.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
 import { generateTestKey } from '../../support/ssh/keys.ts';
 import type { SshTestServer } from '../../support/ssh/ssh-server.ts';
@@ -27,7 +27,7 @@ describe('a host key', () => {
     expect(outcome).toMatchObject({
       kind: 'host-key-refused',
       reason: 'unknown',
-      fingerprint: fingerprintOf(server.hostKeys[0]!.publicBlob),
+      fingerprint: computeFingerprint(server.hostKeys[0]!.publicBlob),
     });
     expect(outcome.kind === 'host-key-refused' && outcome.text).toContain('lockstep trust');
     expect([server.commands, logins]).toEqual([[], []]);

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
-  entriesFor,
-  fingerprintOf,
-  judgeHostKey,
-  malformedFor,
+  findHostEntries,
+  computeFingerprint,
+  checkHostKey,
+  findMalformedLine,
   parseKnownHosts,
 } from '../../../src/adapters/ssh/known-hosts.ts';
 import { generateTestKey, anyRsaKey } from '../../support/ssh/keys.ts';
@@ -21,7 +21,7 @@ const ed2 = generateTestKey();
 const rsa = anyRsaKey();
 
 function judge(text: string, host: string, port = 22, key = ed) {
-  return judgeHostKey(entriesFor(parseKnownHosts(Buffer.from(text)), host, port), key.publicBlob);
+  return checkHostKey(findHostEntries(parseKnownHosts(Buffer.from(text)), host, port), key.publicBlob);
 }
 
 function hashed(name: string, salt = 'a salt of 20 bytes!!'): string {
@@ -94,7 +94,7 @@ describe('a malformed line', () => {
   ])('%s is counted, vouches for nothing, and leaves the others alone', (_, line) => {
     const known = parseKnownHosts(Buffer.from(`${line}\nm2 ${ed.publicText}\n`));
     expect([known.malformed.map((each) => each.line), known.entries.length]).toEqual([[1], 1]);
-    expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob).kind).toBe('unknown');
+    expect(checkHostKey(findHostEntries(known, 'm1', 22), ed.publicBlob).kind).toBe('unknown');
   });
 
   test('is never taken for an entry, whatever the bytes', () => {
@@ -117,14 +117,14 @@ describe('a file as programs save it', () => {
     ['a comment in another encoding', Buffer.from(`# für m1\n${text}`, 'latin1')],
   ])('%s: both hosts are known', (_, bytes) => {
     const known = parseKnownHosts(bytes);
-    expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob).kind).toBe('known');
-    expect(judgeHostKey(entriesFor(known, 'm2', 22), ed2.publicBlob).kind).toBe('known');
+    expect(checkHostKey(findHostEntries(known, 'm1', 22), ed.publicBlob).kind).toBe('known');
+    expect(checkHostKey(findHostEntries(known, 'm2', 22), ed2.publicBlob).kind).toBe('known');
   });
 
   test('an entry that a mail program broke is named by its line, not taken for another key', () => {
     const known = parseKnownHosts(Buffer.from(`m1 ${ed.publicText.slice(0, 50)}\n${ed.publicText.slice(50)}\n`));
-    expect(judgeHostKey(entriesFor(known, 'm1', 22), ed.publicBlob)).toEqual({ kind: 'unknown', otherTypes: [] });
-    expect([malformedFor(known, 'm1', 22), malformedFor(known, 'm3', 22)]).toEqual([1, null]);
+    expect(checkHostKey(findHostEntries(known, 'm1', 22), ed.publicBlob)).toEqual({ kind: 'unknown', otherTypes: [] });
+    expect([findMalformedLine(known, 'm1', 22), findMalformedLine(known, 'm3', 22)]).toEqual([1, null]);
   });
 });
 
@@ -164,7 +164,7 @@ describe.skipIf(!sshKeygen)(`ssh-keygen${sshKeygen ? '' : ' (not installed here)
     () => {
       fc.assert(
         fc.property(table, label, fc.constantFrom(22, 2222), (text, host, port) => {
-          const ours = entriesFor(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
+          const ours = findHostEntries(parseKnownHosts(Buffer.from(text)), host, port).map((entry) => entry.line);
           // As ssh does before it looks; ssh-keygen takes the name as it is, which matters for hashes.
           const lower = host.toLowerCase();
           const name = port === 22 ? lower : `[${lower}]:${port}`;
@@ -180,6 +180,6 @@ describe.skipIf(!sshKeygen)(`ssh-keygen${sshKeygen ? '' : ' (not installed here)
     const path = join(directory, 'key.pub');
     writeFileSync(path, `${each.publicText}\n`);
     const { stdout } = spawnSync(OPENSSH_TOOLS.keygen, ['-lf', path], { encoding: 'utf8' });
-    expect(stdout.split(' ')[1]).toBe(fingerprintOf(each.publicBlob));
+    expect(stdout.split(' ')[1]).toBe(computeFingerprint(each.publicBlob));
   });
 });

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createHostKeyScanner, scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
-import { fingerprintOf } from '../../../src/adapters/ssh/known-hosts.ts';
+import { computeFingerprint } from '../../../src/adapters/ssh/known-hosts.ts';
 import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
@@ -61,7 +61,7 @@ describe('scanning host keys', () => {
       keys: hostKeys.map((key) => ({
         keyType: key.publicText.split(' ')[0],
         key: key.publicBlob,
-        fingerprint: fingerprintOf(key.publicBlob),
+        fingerprint: computeFingerprint(key.publicBlob),
       })),
     });
     expect(server.connections).toEqual([]);
@@ -127,7 +127,7 @@ describe('trust', () => {
     const { summary, asked, text, file } = await trust(clusterOf(servers), true);
     expect(summary).toEqual({ added: 2, alreadyKnown: 0, problems: 0, declined: false });
     expect(asked).toHaveLength(1);
-    for (const server of servers) expect(text).toContain(fingerprintOf(server.hostKeys[0]!.publicBlob));
+    for (const server of servers) expect(text).toContain(computeFingerprint(server.hostKeys[0]!.publicBlob));
     expect(file.startsWith('# mine\n')).toBe(true);
     const outcome = await harness
       .transport()

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { createLog, type LogLevel, type ScrubbedLog } from '../../../src/adapters/system/log.ts';
+import { createLog, type LogLevel, type RedactingLog } from '../../../src/adapters/system/log.ts';
 
-function collect(level: LogLevel = 'debug'): { readonly log: ScrubbedLog; readonly lines: string[] } {
+function collect(level: LogLevel = 'debug'): { readonly log: RedactingLog; readonly lines: string[] } {
   const lines: string[] = [];
   return { log: createLog({ level, write: (line) => lines.push(line) }), lines };
 }
@@ -68,13 +68,13 @@ describe('log', () => {
   });
 
   test.each([
-    ['in a field', (log: ScrubbedLog, secret: string) => log.info('x', { token: secret })],
-    ['in a message', (log: ScrubbedLog, secret: string) => log.info(`bad ${secret}`)],
-    ['in an error', (log: ScrubbedLog, secret: string) => log.error('x', {}, new Error(`at ${secret}`))],
-    ['in a child', (log: ScrubbedLog, secret: string) => log.child({ token: secret }).warn('x')],
+    ['in a field', (log: RedactingLog, secret: string) => log.info('x', { token: secret })],
+    ['in a message', (log: RedactingLog, secret: string) => log.info(`bad ${secret}`)],
+    ['in an error', (log: RedactingLog, secret: string) => log.error('x', {}, new Error(`at ${secret}`))],
+    ['in a child', (log: RedactingLog, secret: string) => log.child({ token: secret }).warn('x')],
     [
       'in a URL',
-      (log: ScrubbedLog, secret: string) => log.warn('x', { url: `http://h/?t=${encodeURIComponent(secret)}` }),
+      (log: RedactingLog, secret: string) => log.warn('x', { url: `http://h/?t=${encodeURIComponent(secret)}` }),
     ],
   ])('a registered secret %s is scrubbed', (_where, act) => {
     const { log, lines } = collect();

@@ -2,7 +2,7 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { createSupervisorLine } from '../../../src/adapters/system/supervisor.ts';
+import { createSystemdNotifier } from '../../../src/adapters/system/supervisor.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let home;
@@ -20,7 +20,7 @@ function lineWith(program, watchdogMs = 120_000) {
   const path = join(home.path, 'systemd-notify');
   writeFileSync(path, `#!/bin/sh\n${program}\n`);
   chmodSync(path, 0o755);
-  return createSupervisorLine({
+  return createSystemdNotifier({
     environment: { NOTIFY_SOCKET: join(home.path, 'notify'), PATH: `${home.path}:/usr/bin:/bin` },
     watchdogMs,
     clock: { monotonicMs: () => now },
@@ -34,37 +34,37 @@ const said = () => readFileSync(join(home.path, 'said'), 'utf8').trimEnd().split
 test('what is told arrives whole and in order', async () => {
   const line = lineWith(`sleep 0.0$(($$ % 5)); ${WRITES}`);
   await Promise.all([
-    line.tell('READY=1', 'STATUS=1 run at work.'),
-    line.tell('A=1'),
-    line.tell('A=2'),
-    line.tell('A=3'),
+    line.send('READY=1', 'STATUS=1 run at work.'),
+    line.send('A=1'),
+    line.send('A=2'),
+    line.send('A=3'),
   ]);
   expect(said()).toEqual(['READY=1', 'STATUS=1 run at work.', 'A=1', 'A=2', 'A=3']);
 });
 
 test('a sign of life goes out when it is due or says something new', async () => {
   const line = lineWith(WRITES);
-  await line.alive('idle');
+  await line.heartbeat('idle');
   now = 29_000;
-  await line.alive('idle');
-  await line.alive('busy');
+  await line.heartbeat('idle');
+  await line.heartbeat('busy');
   now = 59_000;
-  await line.alive('busy');
+  await line.heartbeat('busy');
   expect(said()).toEqual(['STATUS=idle', 'WATCHDOG=1', 'STATUS=busy', 'WATCHDOG=1', 'STATUS=busy', 'WATCHDOG=1']);
 });
 
 test('without a watchdog only news is told', async () => {
   const line = lineWith(WRITES, null);
-  await line.alive('idle');
+  await line.heartbeat('idle');
   now = 1e9;
-  await line.alive('idle');
+  await line.heartbeat('idle');
   expect(said()).toEqual(['STATUS=idle']);
 });
 
 test('a systemd that can not be told is a warning, once, and no error', async () => {
   const line = lineWith('echo "Failed to notify: no such socket" >&2; exit 1');
-  await line.tell('READY=1');
-  await line.tell('STOPPING=1');
+  await line.send('READY=1');
+  await line.send('STOPPING=1');
   expect(warnings).toEqual([
     { message: 'systemd could not be told how this service is', reason: 'Failed to notify: no such socket' },
   ]);

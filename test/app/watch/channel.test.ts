@@ -1,13 +1,13 @@
 /** The watch and the channel: who is asked between the looks, that no look waits for it, and that one warning comes of it. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type ChannelAsker, createChannelAsker } from '../../../src/app/watch/ask-channel.ts';
+import { type UpdateChecker, createUpdateChecker } from '../../../src/app/watch/ask-channel.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
-import { createPresent } from '../../../src/app/run/present.ts';
-import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
+import { createCardRenderer } from '../../../src/app/run/present.ts';
+import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { WatchSetting } from '../../../src/app/watch/settings.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import type { OfferAnswer } from '../../../src/domain/observation/offer.ts';
-import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
+import type { UpdateCheckResult } from '../../../src/domain/observation/offer.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
@@ -17,21 +17,21 @@ import { createWorld, type World } from '../world.ts';
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 const HEALTHY = observationOf({ members: three({ build: '5.21.3' }) });
 const SAID: WatchSetting = { on: true, mutedUntil: null, by: null };
-const UP_TO_DATE: OfferAnswer = { kind: 'up-to-date' };
-const NEXT: OfferAnswer = { kind: 'offered', version: '5.21.4-aee7e08', revision: '38767' };
+const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };
+const NEXT: UpdateCheckResult = { kind: 'offered', version: '5.21.4-aee7e08', revision: '38767' };
 const HOUR = 3_600_000;
 
 let world: World;
 let stopping: AbortController;
-let channel: ChannelAsker;
-let watched: Watched;
+let channel: UpdateChecker;
+let watched: CachedWatchState;
 /** Names of the members that were asked, in order. */
 let asked: string[];
-let answer: () => OfferAnswer | Promise<OfferAnswer>;
+let answer: () => UpdateCheckResult | Promise<UpdateCheckResult>;
 
 beforeEach(() => {
   world = createWorld({ observation: HEALTHY, clusters: [CLUSTER] });
-  watched = { state: FIRST_STATE, writtenAt: null };
+  watched = { state: INITIAL_WATCH_STATE, writtenAt: null };
   asked = [];
   answer = () => UP_TO_DATE;
   begin();
@@ -51,7 +51,7 @@ function begin(): void {
       return answer();
     },
   };
-  channel = createChannelAsker(world.deps, offers, stopping.signal);
+  channel = createUpdateChecker(world.deps, offers, stopping.signal);
 }
 
 async function restart(): Promise<void> {
@@ -70,7 +70,7 @@ async function look(seen: ClusterObservation = HEALTHY, setting = SAID): Promise
 async function lookOnly(seen: ClusterObservation = HEALTHY, setting = SAID): Promise<void> {
   world.clock.now += 15_000;
   world.observation = { ...seen, startedAt: world.clock.now, endedAt: world.clock.now };
-  watched = await watchOnce(world.deps, CLUSTER, setting, watched, { channel });
+  watched = await watchOnce(world.deps, CLUSTER, setting, watched, { updateChecker: channel });
 }
 
 async function warnings(): Promise<readonly string[]> {
@@ -98,7 +98,7 @@ test('its message has a button that types the command', async () => {
   answer = () => NEXT;
   for (let times = 0; times < 3; times += 1) await look();
   const [entry] = await world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
-  const shown = await createPresent(world.deps).render({ kind: 'timeline-entry', sequence: entry!.sequence });
+  const shown = await createCardRenderer(world.deps).render({ kind: 'timeline-entry', sequence: entry!.sequence });
   expect(shown?.message.actions).toMatchObject([{ label: 'Plan upgrade', command: 'upgrade prod' }]);
 });
 
@@ -161,7 +161,7 @@ test('nothing is said while muted, and it is said after that', async () => {
 });
 
 test('no look waits for an answer, and a question that hangs is the only one', async () => {
-  let give: (offer: OfferAnswer) => void = () => undefined;
+  let give: (offer: UpdateCheckResult) => void = () => undefined;
   answer = () => new Promise((resolve) => (give = resolve));
   for (let times = 0; times < 5; times += 1) await lookOnly();
   expect(asked).toEqual(['m1']);
@@ -173,7 +173,7 @@ test('no look waits for an answer, and a question that hangs is the only one', a
 });
 
 test('an answer that comes when the watch was stopped is nobody’s', async () => {
-  let give: (offer: OfferAnswer) => void = () => undefined;
+  let give: (offer: UpdateCheckResult) => void = () => undefined;
   answer = () => new Promise((resolve) => (give = resolve));
   await lookOnly();
   while (asked.length === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -189,7 +189,7 @@ test('the background loop asks with its looks, and ends with what it asked', asy
   const offers = {
     read: (_cluster: unknown, { name }: { readonly name: string }, signal: AbortSignal) => {
       asked.push(name);
-      return new Promise<OfferAnswer>((resolve) => {
+      return new Promise<UpdateCheckResult>((resolve) => {
         signal.addEventListener('abort', () => {
           aborted = true;
           resolve({ kind: 'unknown', text: 'stopped' });

@@ -1,8 +1,8 @@
 /** What is said before there is trouble, in the words that people read: each once, as a message and not as an incident. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
+import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { BUILDS } from '../../support/builds.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
@@ -24,7 +24,7 @@ interface Told {
 async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Told> {
   const observation = observationOf(spec);
   world = createWorld({ observation, clusters: [CLUSTER] });
-  let watched: Watched = { state: FIRST_STATE, writtenAt: null };
+  let watched: CachedWatchState = { state: INITIAL_WATCH_STATE, writtenAt: null };
   for (let look = 0; look < 4; look += 1) {
     world.clock.now += 15_000;
     world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };

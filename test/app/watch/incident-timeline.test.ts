@@ -5,10 +5,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
+import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { IncidentId } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { TEXT_FORMATS } from '../../../src/report/formats.ts';
 import { READERS } from '../../report/readers.ts';
 import { aCluster } from '../../support/cluster.ts';
@@ -21,12 +21,12 @@ const HEALTHY = observationOf({ members: three({}) });
 const STEP_MS = 15_000;
 
 let world: World;
-let watched: Watched;
+let watched: CachedWatchState;
 afterEach(() => world.close());
 
 function open(): void {
   world = createWorld({ observation: HEALTHY, clusters: [CLUSTER] });
-  watched = { state: FIRST_STATE, writtenAt: null };
+  watched = { state: INITIAL_WATCH_STATE, writtenAt: null };
 }
 
 /** What the cluster is from now on; the clock is at the end of that look. */

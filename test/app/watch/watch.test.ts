@@ -1,17 +1,17 @@
 /** The watch over a cluster that is whatever the test says: what gets into the store, and what is said there, look after look. */
 import { expect, test } from 'vitest';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
-import { createPresent } from '../../../src/app/run/present.ts';
-import { recordLook } from '../../../src/app/status/findings-memory.ts';
-import { findMemberMemory } from '../../../src/app/status/member-states.ts';
+import { createCardRenderer } from '../../../src/app/run/present.ts';
+import { recordProbe } from '../../../src/app/status/findings-memory.ts';
+import { loadMemberStates } from '../../../src/app/status/member-states.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
 import type { WatchDeps } from '../../../src/app/watch/deps.ts';
-import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
+import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/settings.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
-import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { aCluster } from '../../support/cluster.ts';
@@ -58,7 +58,7 @@ function createBench(chats: readonly ChatPort['platform'][] = ['slack']): Bench 
     post: async () => ({ kind: 'delivered', externalId: next() }),
     edit: async (_address, externalId) => ({ kind: 'delivered', externalId }),
   });
-  let watched: Watched = { state: FIRST_STATE, writtenAt: null };
+  let watched: CachedWatchState = { state: INITIAL_WATCH_STATE, writtenAt: null };
   const deps: WatchDeps & Pick<AppDeps, 'ids'> = {
     clusters: [CLUSTER],
     store,
@@ -141,7 +141,7 @@ test('an incident that gets worse says so once, and calls whom it called', async
   const worse = await store.listTimeline({ kind: 'incident-worsened' });
   expect(worse.map(({ text }) => text)).toEqual([expect.stringMatching(/^i\w+ is critical now: Every member runs/)]);
   const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
-  const present = createPresent({ ...bench.deps, clusters, tokenKey: 'key' });
+  const present = createCardRenderer({ ...bench.deps, clusters, tokenKey: 'key' });
   const rendered = await present.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
   expect(rendered?.calls).toEqual(['slack:group:S1']);
 });
@@ -222,7 +222,7 @@ test('looks that see the same write nothing for minutes, and the last one is rem
   bench.writes.length = 0;
   for (let look = 0; look < 6; look += 1) await bench.look();
   expect(bench.writes).toEqual([]);
-  const memory = await findMemberMemory(bench.store, CLUSTER.name);
+  const memory = await loadMemberStates(bench.store, CLUSTER.name);
   expect(memory?.at).toBe(bench.deps.clock.nowMs() - 30_000);
   for (let look = 0; look < 6; look += 1) await bench.look();
   expect(new Set(bench.writes)).toEqual(new Set(['watch:prod', 'members:prod']));
@@ -231,7 +231,7 @@ test('looks that see the same write nothing for minutes, and the last one is rem
 test('a member that has another revision, and a time when nobody looked, are entries of their own', async () => {
   const bench = createBench();
   const record = (seen: ClusterObservation): Promise<void> =>
-    recordLook(bench.deps, CLUSTER, diagnose(seen, RELEASES), seen);
+    recordProbe(bench.deps, CLUSTER, diagnose(seen, RELEASES), seen);
   await record({ ...HEALTHY, endedAt: 1_000_000 });
   await record({ ...observationOf({ members: three({}, { m1: { reach: UNREACHABLE } }) }), endedAt: 1_060_000 });
   await record({ ...observationOf({ members: three({}, { m1: { build: '5.21.2' } }) }), endedAt: 1_120_000 });

@@ -1,11 +1,11 @@
 /** What people read of the watch on a console: its list, silence and its end, an incident from the first word to the last, the past. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { findWatchSetting } from '../../../src/app/watch/settings.ts';
-import { findWatchState, watchOnce, type Watched } from '../../../src/app/watch/watch-once.ts';
+import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { FIRST_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { downgradedAll } from '../../support/planning.ts';
@@ -18,12 +18,12 @@ const STEP_MS = 15_000;
 
 let world: World;
 let printed: string[];
-let watched: Watched;
+let watched: CachedWatchState;
 afterEach(() => world.close());
 
 function open(clusters: readonly ClusterConfig[] = [PROD], asText = true): void {
   printed = [];
-  watched = { state: FIRST_STATE, writtenAt: null };
+  watched = { state: INITIAL_WATCH_STATE, writtenAt: null };
   const text = asText ? { text: (words: string) => void printed.push(words) } : {};
   world = createWorld({ observation: HEALTHY, clusters, ...text });
 }

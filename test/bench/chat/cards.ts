@@ -2,8 +2,8 @@
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { createPresent } from '../../../src/app/run/present.ts';
-import type { Rendered } from '../../../src/ports/chat.ts';
+import { createCardRenderer } from '../../../src/app/run/present.ts';
+import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import type { Card } from '../../../src/ports/store.ts';
 import { realClock } from '../../support/ssh/system.ts';
 import type { Stage } from './stage.ts';
@@ -23,7 +23,7 @@ export async function judgeCards(stage: Stage): Promise<Kept> {
   try {
     const { clusters } = stage;
     const tokenKey = (await store.getMeta('token-key')) ?? '';
-    const present = createPresent({ store, clock: realClock, clusters, tokenKey });
+    const present = createCardRenderer({ store, clock: realClock, clusters, tokenKey });
     const cards = await allCards(store);
     const wrong: string[] = [];
     for (const card of cards) {
@@ -54,7 +54,7 @@ async function allCards(store: SqliteStore): Promise<readonly Card[]> {
 }
 
 /** Null when the message shows exactly that. */
-function differs({ slack, discord }: Stage, card: Card, rendered: Rendered): string | null {
+function differs({ slack, discord }: Stage, card: Card, rendered: RenderedMessage): string | null {
   const { address, externalId } = card;
   if (externalId === null) return 'was never posted';
   if (card.deliveredRevision < card.revision) return 'is behind the store';

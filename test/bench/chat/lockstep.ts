@@ -40,12 +40,12 @@ async function start({ clusters, dataDir, slack, discord, level }: Setup): Promi
     log: createLog({ level }),
     helpNotes: [],
     localChecks: () => Promise.resolve([]),
-    say: (line) => tell({ kind: 'said', line }),
+    print: (line) => tell({ kind: 'said', line }),
     endpoints: { slackApiUrl: slack.apiUrl, discordRest: { api: discord.apiUrl, version: '10' } },
-    around: counted,
+    wrapChat: counted,
   });
   if (!started.ok) throw new Error(started.error.text);
-  await started.value.greeted;
+  await started.value.chatsStarted;
   return started.value;
 }
 

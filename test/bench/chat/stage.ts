@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { requireClusterName, requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { openBlackHole } from '../../../src/simulator/host/ssh-server.ts';
-import { runRehearsal } from '../../../src/simulator/run.ts';
+import { runSimulator } from '../../../src/simulator/run.ts';
 import { clustersFor, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
@@ -55,7 +55,7 @@ export async function openStage(cleanup: Cleanup, { deliveries = 2 } = {}): Prom
   }
   const folder = makeTemporaryDirectory('lockstep-bench-chat-');
   cleanup.push(async () => folder.remove());
-  const rehearsal = await runRehearsal({ scenario: 'downgraded-all', dir: join(folder.path, 'rehearsal'), idleMs: 0 });
+  const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: join(folder.path, 'rehearsal'), idleMs: 0 });
   cleanup.push(() => rehearsal.close());
   const [real] = clustersFor(rehearsal.config, { slack: true, discord: true });
   if (real === undefined) throw new Error('the rehearsal has no cluster');

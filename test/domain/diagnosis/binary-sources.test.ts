@@ -1,7 +1,7 @@
 /** Where the numbers of a member come from when some sources are silent or contradict each other. */
 import { describe, expect, test } from 'vitest';
-import { agreedFix, hasFix } from '../../../src/domain/diagnosis/fix.ts';
-import { installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnosis/binary.ts';
+import { getCommonFixStatus, hasDowngradeFix } from '../../../src/domain/diagnosis/fix.ts';
+import { getInstalledCount, getRunningCount, runsInstalledBinary } from '../../../src/domain/diagnosis/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
@@ -15,7 +15,7 @@ function countOf(...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCoun
 
 function countWith(releases: ReleaseTable, ...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCount | null {
   const all = observationOf({ members: members.map((one, index) => ({ ...one, name: `m${index + 1}` })) }).members;
-  return installedCount(all[0]!, all, releases);
+  return getInstalledCount(all[0]!, all, releases);
 }
 
 function factsOf(spec: Omit<MemberSpec, 'name'>): MemberFacts {
@@ -57,7 +57,7 @@ const RUNS_IT = { pid: 1, exe: '/snap/lxd/502/bin/lxd', extensions: null } as co
 describe('the installed count', () => {
   test('of a member that did not answer is none', () => {
     const [own] = observationOf({ members: [{ name: 'm1', reach: { kind: 'lost', text: '' } }] }).members;
-    expect(installedCount(own!, [own!], RELEASES)).toBeNull();
+    expect(getInstalledCount(own!, [own!], RELEASES)).toBeNull();
   });
 
   test('takes the schema and the names from another source with the same count, where the best one lacks them', () => {
@@ -142,13 +142,13 @@ describe('the installed count', () => {
 describe('the running count', () => {
   test('is what the daemon says only while it serves', () => {
     const counted = { ...RUNS_IT, extensions: 313 };
-    expect(runningCount(factsOf({ daemon: 'waiting', facts: { process: counted, api: api(318) } }))).toEqual({
+    expect(getRunningCount(factsOf({ daemon: 'waiting', facts: { process: counted, api: api(318) } }))).toEqual({
       extensions: 313,
       schema: 60,
       source: 'process',
     });
-    expect(runningCount(factsOf({ facts: { process: counted, api: api(0) } }))).toMatchObject({ source: 'process' });
-    expect(runningCount(factsOf({ facts: { process: counted, api: null } }))).toMatchObject({ source: 'process' });
+    expect(getRunningCount(factsOf({ facts: { process: counted, api: api(0) } }))).toMatchObject({ source: 'process' });
+    expect(getRunningCount(factsOf({ facts: { process: counted, api: null } }))).toMatchObject({ source: 'process' });
   });
 
   test.each<readonly [string, string, readonly Partial<BinaryFacts>[], number | null]>([
@@ -164,11 +164,13 @@ describe('the running count', () => {
     ['nothing, of a revision that is not kept', '/snap/lxd/499/bin/lxd', [{}], null],
   ])('has the schema of the binary that is found by %s', (_, exe, binaries, schema) => {
     const process = { pid: 1, exe, extensions: 300 };
-    expect(runningCount(factsOf({ daemon: 'waiting', facts: { process, binaries: binaries.map(binary) } }))).toEqual({
-      extensions: 300,
-      schema,
-      source: 'process',
-    });
+    expect(getRunningCount(factsOf({ daemon: 'waiting', facts: { process, binaries: binaries.map(binary) } }))).toEqual(
+      {
+        extensions: 300,
+        schema,
+        source: 'process',
+      },
+    );
   });
 });
 
@@ -181,7 +183,9 @@ describe('whether the daemon runs the installed binary', () => {
     ['a revision, with the snap unread', '/snap/lxd/501/bin/lxd', { snap: null }, null],
     ['a process whose program could not be read', null, {}, null],
   ])('%s', (_, exe, facts, expected) => {
-    expect(runsInstalled(factsOf({ facts: { ...facts, process: { pid: 1, exe, extensions: null } } }))).toBe(expected);
+    expect(runsInstalledBinary(factsOf({ facts: { ...facts, process: { pid: 1, exe, extensions: null } } }))).toBe(
+      expected,
+    );
   });
 });
 
@@ -195,31 +199,31 @@ describe('whether a build waits instead of failing', () => {
   });
 
   test('is what its label says while its count is not known, or is that of the label', () => {
-    expect(hasFix(factsOf({ build: '5.21.4' }), null, RELEASES)).toBe(true);
-    expect(hasFix(factsOf({ build: '5.21.3' }), null, RELEASES)).toBe(false);
+    expect(hasDowngradeFix(factsOf({ build: '5.21.4' }), null, RELEASES)).toBe(true);
+    expect(hasDowngradeFix(factsOf({ build: '5.21.3' }), null, RELEASES)).toBe(false);
     const twins = tableOf({ version: '5.21.4', hasFix: true }, { version: '5.21.5', hasFix: false });
-    expect(hasFix(factsOf({ build: '5.21.4' }), counted(318, 60), twins)).toBe(true);
+    expect(hasDowngradeFix(factsOf({ build: '5.21.4' }), counted(318, 60), twins)).toBe(true);
   });
 
   test('is not known without a label', () => {
-    expect(hasFix(factsOf({ facts: { snap: null } }), counted(433), RELEASES)).toBeNull();
-    expect(hasFix(factsOf({ facts: { snap: snapOf('git-1') } }), counted(433), RELEASES)).toBeNull();
+    expect(hasDowngradeFix(factsOf({ facts: { snap: null } }), counted(433), RELEASES)).toBeNull();
+    expect(hasDowngradeFix(factsOf({ facts: { snap: snapOf('git-1') } }), counted(433), RELEASES)).toBeNull();
   });
 
   test('is else what the releases of its own series with its numbers say', () => {
     const facts = factsOf({ build: '5.21.3' });
     // 420 is a count of 6.3 alone.
-    expect(hasFix(facts, counted(420), RELEASES)).toBeNull();
-    expect(hasFix(facts, counted(433, null), RELEASES)).toBe(true);
-    expect(hasFix(facts, counted(433, 74), RELEASES)).toBeNull();
+    expect(hasDowngradeFix(facts, counted(420), RELEASES)).toBeNull();
+    expect(hasDowngradeFix(facts, counted(433, null), RELEASES)).toBe(true);
+    expect(hasDowngradeFix(facts, counted(433, 74), RELEASES)).toBeNull();
   });
 
   test('is not known where releases of one count differ in it', () => {
     const [fixed, unfixed] = tableOf({ hasFix: true }, { hasFix: false }).releases;
-    expect(agreedFix([fixed!, unfixed!])).toBeNull();
-    expect(agreedFix([unfixed!, fixed!])).toBeNull();
-    expect(agreedFix([fixed!, fixed!])).toBe(true);
-    expect(agreedFix([unfixed!])).toBe(false);
-    expect(agreedFix([])).toBeNull();
+    expect(getCommonFixStatus([fixed!, unfixed!])).toBeNull();
+    expect(getCommonFixStatus([unfixed!, fixed!])).toBeNull();
+    expect(getCommonFixStatus([fixed!, fixed!])).toBe(true);
+    expect(getCommonFixStatus([unfixed!])).toBe(false);
+    expect(getCommonFixStatus([])).toBeNull();
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hasFix } from '../../../src/domain/diagnosis/fix.ts';
-import { installedCount, runningCount, runsInstalled } from '../../../src/domain/diagnosis/binary.ts';
+import { hasDowngradeFix } from '../../../src/domain/diagnosis/fix.ts';
+import { getInstalledCount, getRunningCount, runsInstalledBinary } from '../../../src/domain/diagnosis/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
@@ -9,7 +9,7 @@ import { observationOf } from '../../support/observation.ts';
 
 function countOf(...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCount | null {
   const all = observationOf({ members: members.map((one, index) => ({ ...one, name: `m${index + 1}` })) }).members;
-  return installedCount(all[0]!, all, RELEASES);
+  return getInstalledCount(all[0]!, all, RELEASES);
 }
 
 function factsOf(spec: Omit<MemberSpec, 'name'>): MemberFacts {
@@ -76,26 +76,28 @@ describe('installedCount', () => {
 
 describe('the running daemon', () => {
   test('says its own count while it serves', () => {
-    expect(runningCount(factsOf({ runs: '5.0.1' }))).toEqual({ extensions: 313, schema: null, source: 'api' });
-    expect(runningCount(factsOf({}))).toEqual({ extensions: 318, schema: 60, source: 'api' });
+    expect(getRunningCount(factsOf({ runs: '5.0.1' }))).toEqual({ extensions: 313, schema: null, source: 'api' });
+    expect(getRunningCount(factsOf({}))).toEqual({ extensions: 318, schema: 60, source: 'api' });
   });
 
   test('is counted from its executable while it does not', () => {
-    expect(runningCount(factsOf({ daemon: 'waiting' }))).toMatchObject({ extensions: 318, source: 'process' });
-    expect(runningCount(factsOf({ daemon: 'stopped' }))).toBeNull();
+    expect(getRunningCount(factsOf({ daemon: 'waiting' }))).toMatchObject({ extensions: 318, source: 'process' });
+    expect(getRunningCount(factsOf({ daemon: 'stopped' }))).toBeNull();
   });
 
   test('runs the installed binary, another one, or it can not be told', () => {
-    expect(runsInstalled(factsOf({}))).toBe(true);
-    expect(runsInstalled(factsOf({ runs: '5.0.1' }))).toBe(false);
-    expect(runsInstalled(factsOf({ facts: { process: { pid: 1, exe: '/opt/lxd', extensions: null } } }))).toBeNull();
+    expect(runsInstalledBinary(factsOf({}))).toBe(true);
+    expect(runsInstalledBinary(factsOf({ runs: '5.0.1' }))).toBe(false);
+    expect(
+      runsInstalledBinary(factsOf({ facts: { process: { pid: 1, exe: '/opt/lxd', extensions: null } } })),
+    ).toBeNull();
   });
 });
 
 describe('hasFix', () => {
   test('follows the release when label and count agree', () => {
-    expect(hasFix(factsOf({ build: '5.21.4' }), countOf({ build: '5.21.4' }), RELEASES)).toBe(true);
-    expect(hasFix(factsOf({ build: '5.21.3' }), countOf({ build: '5.21.3' }), RELEASES)).toBe(false);
+    expect(hasDowngradeFix(factsOf({ build: '5.21.4' }), countOf({ build: '5.21.4' }), RELEASES)).toBe(true);
+    expect(hasDowngradeFix(factsOf({ build: '5.21.3' }), countOf({ build: '5.21.3' }), RELEASES)).toBe(false);
   });
 
   test('follows the count when a candidate build carries an older label', () => {
@@ -107,7 +109,7 @@ describe('hasFix', () => {
       source: 'binary',
       disagreeing: [],
     });
-    expect(hasFix(facts, counted(433), RELEASES)).toBe(true);
-    expect(hasFix(facts, counted(410), RELEASES)).toBeNull();
+    expect(hasDowngradeFix(facts, counted(433), RELEASES)).toBe(true);
+    expect(hasDowngradeFix(facts, counted(410), RELEASES)).toBeNull();
   });
 });

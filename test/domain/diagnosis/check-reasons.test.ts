@@ -1,6 +1,6 @@
 /** The reasons of a check before a change: every sentence, what brings it about, and what does not. */
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
@@ -8,12 +8,12 @@ import type { BinaryFacts } from '../../../src/domain/observation/observation.ts
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { checkWords } from '../../../src/messages/move-verdicts.ts';
+import { formatCheckReason } from '../../../src/messages/move-verdicts.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);
-  const answer = checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
-  return { ...answer, reasons: answer.reasons.map(checkWords) };
+  const answer = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
+  return { ...answer, reasons: answer.reasons.map(formatCheckReason) };
 }
 
 function reasons(spec: ObservationSpec, to: string): string {
@@ -224,7 +224,7 @@ describe('trouble', () => {
     const plain = diagnose(observation, RELEASES);
     const unsettled = FINDING_KINDS.filter((kind: FindingKind) => {
       const findings = [{ ...plain.findings[0]!, kind } as Finding];
-      const { verdict, reasons: said } = checkMove(observation, { ...plain, findings }, RELEASES, '5.0.4');
+      const { verdict, reasons: said } = checkVersionChange(observation, { ...plain, findings }, RELEASES, '5.0.4');
       expect(said.some((reason) => reason.of === 'to-settle')).toBe(verdict === 'unknown');
       return verdict === 'unknown';
     });

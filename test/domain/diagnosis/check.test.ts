@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { checkWords } from '../../../src/messages/move-verdicts.ts';
+import { formatCheckReason } from '../../../src/messages/move-verdicts.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = observationOf(spec);
-  const answer = checkMove(observation, diagnose(observation, RELEASES), RELEASES, to);
-  return { ...answer, reasons: answer.reasons.map(checkWords) };
+  const answer = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
+  return { ...answer, reasons: answer.reasons.map(formatCheckReason) };
 }
 
 const HEALTHY: ObservationSpec = { members: three({ kept: ['5.0.1'] }) };
@@ -110,8 +110,8 @@ describe('checkMove', () => {
       return { ...one, facts: { ...one.facts!, binaries: [binary] } };
     });
     const seen = { ...observation, members };
-    const answer = checkMove(seen, diagnose(seen, RELEASES), RELEASES, '5.0.2');
+    const answer = checkVersionChange(seen, diagnose(seen, RELEASES), RELEASES, '5.0.2');
     expect(answer.count).toBe(340);
-    expect(answer.reasons.map(checkWords).join(' ')).toContain('not the 318 of the release');
+    expect(answer.reasons.map(formatCheckReason).join(' ')).toContain('not the 318 of the release');
   });
 });

@@ -1,7 +1,7 @@
 /** Daemons that do not serve for another reason than versions: which of the ways it is, and what is quoted of it. */
 import { describe, expect, test } from 'vitest';
 import { unitEvidence } from '../../../src/domain/diagnosis/daemon.ts';
-import { situationOf } from '../../../src/domain/diagnosis/situation.ts';
+import { buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import { diagnosisOf, evidenceInWords, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
@@ -28,7 +28,7 @@ function otherCauses(members: readonly MemberSpec[]) {
 describe('what is quoted of a unit', () => {
   const said = (facts: Partial<MemberFacts>): string => {
     const members = [{ name: 'm1', daemon: 'stopped' as const, facts }];
-    return evidenceInWords(unitEvidence(situationOf(observationOf({ members }), RELEASES).reached[0]!)).text;
+    return evidenceInWords(unitEvidence(buildDiagnosisContext(observationOf({ members }), RELEASES).reached[0]!)).text;
   };
 
   test.each<readonly [Partial<MemberFacts>, string]>([

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type {
   ClusterSettings,
-  MarkerFacts,
+  LockFacts,
   MemberFacts,
   SnapFacts,
   UnitFacts,
@@ -11,7 +11,7 @@ import type {
 import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
-import { commandTo } from '../../../src/domain/finding/remediation.ts';
+import { buildNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const STOPPING: UnitFacts = {
@@ -25,7 +25,7 @@ const STOPPING: UnitFacts = {
 };
 const SNAP: SnapFacts = aSnap({ tracking: null });
 const HEALING: ClusterSettings = { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null };
-const MARKER: MarkerFacts = {
+const MARKER: LockFacts = {
   kind: 'held',
   installation: 'ops2',
   run: 'r1',
@@ -145,7 +145,7 @@ describe('a card', () => {
       title: 'All 3 members run 5.0.2 (318 API extensions), as recorded',
       way: {
         act: 'Before the next refresh ask what it would do',
-        command: commandTo('check', 'prod', { to: '5.0.5' }),
+        command: buildNextCommand('check', 'prod', { to: '5.0.5' }),
       },
     });
     expect(findingOf({ members: [{ name: 'm1' }] }, 'in-step').title).toBe(
@@ -165,7 +165,7 @@ describe('a card', () => {
         cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
         evidence: [],
         extensionsMissing: [],
-        way: { act: 'Add members to the configuration, then', command: commandTo('status', 'prod') },
+        way: { act: 'Add members to the configuration, then', command: buildNextCommand('status', 'prod') },
       },
     ]);
   });

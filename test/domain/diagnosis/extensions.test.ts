@@ -1,7 +1,7 @@
 /** The names of what a lower build lacks, and where the list of the higher one is found. */
 import { describe, expect, test } from 'vitest';
-import { missingNames } from '../../../src/domain/diagnosis/extensions.ts';
-import { situationOf } from '../../../src/domain/diagnosis/situation.ts';
+import { listMissingExtensions } from '../../../src/domain/diagnosis/extensions.ts';
+import { buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
 import { binaryOf } from '../../support/observation-spec.ts';
@@ -37,8 +37,8 @@ function facts(version: string | null, names: string | null, parts: Partial<Bina
 /** What the first member lacks of the three of the higher build. */
 function missing(...each: readonly Partial<MemberFacts>[]): readonly string[] {
   const members = each.map((one, index) => ({ name: `m${index + 1}`, facts: one }));
-  const situation = situationOf(observationOf({ members, rows: null }), TABLE);
-  return missingNames(situation, situation.reached[0]!, 3);
+  const situation = buildDiagnosisContext(observationOf({ members, rows: null }), TABLE);
+  return listMissingExtensions(situation, situation.reached[0]!, 3);
 }
 
 const LOWER = (): Partial<MemberFacts> => facts('1.1', 'ab');

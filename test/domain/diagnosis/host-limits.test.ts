@@ -1,6 +1,6 @@
 /** Clocks, disks, LXCFS and markers of other installations, at their limits. */
 import { describe, expect, test } from 'vitest';
-import type { MarkerFacts, MemberFacts } from '../../../src/domain/observation/observation.ts';
+import type { LockFacts, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
@@ -155,7 +155,7 @@ describe('healing', () => {
 });
 
 describe('markers of another installation', () => {
-  const marker = (run: string, hour: number, installation = 'ops2'): MarkerFacts => ({
+  const marker = (run: string, hour: number, installation = 'ops2'): LockFacts => ({
     kind: 'held',
     installation,
     run,
@@ -164,7 +164,7 @@ describe('markers of another installation', () => {
     until: Date.UTC(2026, 10, 23, hour),
     isOver: false,
   });
-  const words = (...each: readonly MarkerFacts[]): string => {
+  const words = (...each: readonly LockFacts[]): string => {
     const members = each.map((one, index) => ({ name: `m${index + 1}`, facts: { marker: one } }));
     return findingOf({ members }, 'held-elsewhere').title;
   };

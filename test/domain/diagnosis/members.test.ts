@@ -1,10 +1,10 @@
 /** Findings about reach, daemons, quorum and heartbeats: each kind with what makes it, and with what must not. */
 import { describe, expect, test } from 'vitest';
-import type { Reach } from '../../../src/domain/observation/observation.ts';
+import type { Reachability } from '../../../src/domain/observation/observation.ts';
 import { diagnosisOf, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
 
-function without(reach: Reach) {
+function without(reach: Reachability) {
   return { members: three({}, { m2: { reach } }) };
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { daemonPhase } from '../../../src/domain/diagnosis/phase.ts';
+import { getDaemonPhase } from '../../../src/domain/diagnosis/phase.ts';
 import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf } from '../../support/observation.ts';
@@ -24,22 +24,22 @@ describe('daemonPhase', () => {
     ['stopped', 'stopped'],
     ['failed', 'stopped'],
   ] as const)('a member that is %s is taken for %s', (daemon, phase) => {
-    expect(daemonPhase(facts(daemon), NOW)).toBe(phase);
+    expect(getDaemonPhase(facts(daemon), NOW)).toBe(phase);
   });
 
   test('a rising restart counter is a crash loop although the unit reads active and the socket gives 503', () => {
     const seen = facts('waiting', { unit: unit({ restarts: 7, restartsLater: 8 }), log: [] });
-    expect(daemonPhase(seen, NOW)).toBe('crash-looping');
+    expect(getDaemonPhase(seen, NOW)).toBe('crash-looping');
   });
 
   test('a counter that stood still between two looks is a crash loop when the newest line is fatal', () => {
     const seen = facts('waiting', { unit: unit({ restarts: 25, restartsLater: 25 }), log: [BEHIND] });
-    expect(daemonPhase(seen, NOW)).toBe('crash-looping');
+    expect(getDaemonPhase(seen, NOW)).toBe('crash-looping');
   });
 
   test('a daemon that logs that it waits has got past what failed before', () => {
     const seen = facts('waiting', { unit: unit({ restarts: 25, restartsLater: 25 }), log: [BEHIND, WAIT] });
-    expect(daemonPhase(seen, NOW)).toBe('waiting');
+    expect(getDaemonPhase(seen, NOW)).toBe('waiting');
   });
 
   test.each([
@@ -53,47 +53,47 @@ describe('daemonPhase', () => {
         { ...LEADER, at: NOW - ago + 1_000 },
       ];
       const seen = facts('waiting', { unit: unit({ restarts: 25, restartsLater: 25 }), log });
-      expect(daemonPhase(seen, NOW)).toBe(phase);
+      expect(getDaemonPhase(seen, NOW)).toBe(phase);
     },
   );
 
   test('a fatal line of an hour ago does not make a crash loop of a daemon that starts', () => {
     const old = { ...BEHIND, at: NOW - 3_600_000 };
     const seen = facts('waiting', { unit: unit({ restarts: 0, restartsLater: 0 }), log: [old] });
-    expect(daemonPhase(seen, NOW)).toBe('waiting');
+    expect(getDaemonPhase(seen, NOW)).toBe('waiting');
   });
 
   test('not ready after restarts, with nothing in the log, is not known', () => {
     const seen = facts('waiting', { unit: unit({ restarts: 3, restartsLater: 3 }), log: [] });
-    expect(daemonPhase(seen, NOW)).toBe('unknown');
+    expect(getDaemonPhase(seen, NOW)).toBe('unknown');
   });
 
   test('systemd waiting for the next start is a crash loop', () => {
     const seen = facts('stopped', { unit: unit({ activeState: 'activating', subState: 'auto-restart' }) });
-    expect(daemonPhase(seen, NOW)).toBe('crash-looping');
+    expect(getDaemonPhase(seen, NOW)).toBe('crash-looping');
   });
 
   test('the state file says crashed while the unit is up: between two starts', () => {
     const seen = facts('waiting', { stateFile: 'crashed', ready: 'no-answer', log: [] });
-    expect(daemonPhase(seen, NOW)).toBe('crash-looping');
+    expect(getDaemonPhase(seen, NOW)).toBe('crash-looping');
   });
 
   test('a process beside an inactive unit is not a stopped daemon', () => {
     const seen = facts('stopped', { process: { pid: 7, exe: null, extensions: null } });
-    expect(daemonPhase(seen, NOW)).toBe('unknown');
+    expect(getDaemonPhase(seen, NOW)).toBe('unknown');
   });
 
   test('a unit that is being stopped is neither stopped nor running', () => {
-    expect(daemonPhase(facts('stopped', { unit: unit({ activeState: 'deactivating' }) }), NOW)).toBe('unknown');
+    expect(getDaemonPhase(facts('stopped', { unit: unit({ activeState: 'deactivating' }) }), NOW)).toBe('unknown');
   });
 
   test('without the unit only an answer on the socket counts', () => {
-    expect(daemonPhase(facts('serving', { unit: null }), NOW)).toBe('serving');
-    expect(daemonPhase(facts('waiting', { unit: null }), NOW)).toBe('waiting');
-    expect(daemonPhase(facts('stopped', { unit: null }), NOW)).toBe('unknown');
+    expect(getDaemonPhase(facts('serving', { unit: null }), NOW)).toBe('serving');
+    expect(getDaemonPhase(facts('waiting', { unit: null }), NOW)).toBe('waiting');
+    expect(getDaemonPhase(facts('stopped', { unit: null }), NOW)).toBe('unknown');
   });
 
   test('no answer from a steady daemon is not known to be a crash loop', () => {
-    expect(daemonPhase(facts('waiting', { ready: 'no-answer', log: [] }), NOW)).toBe('unknown');
+    expect(getDaemonPhase(facts('waiting', { ready: 'no-answer', log: [] }), NOW)).toBe('unknown');
   });
 });

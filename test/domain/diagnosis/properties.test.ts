@@ -5,7 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
@@ -181,7 +181,7 @@ describe('diagnose, for any observation', () => {
       fc.property(anySpec, fc.constantFrom('5.0.1', '5.0.4', '501', '5.21.4', 'x', '6.6'), (spec, to) => {
         const observation = observationOf(spec);
         const diagnosis = diagnoseInWords(observation);
-        const answer = checkMove(observation, diagnosis, RELEASES, to);
+        const answer = checkVersionChange(observation, diagnosis, RELEASES, to);
         if (answer.verdict !== 'safe') {
           expect(answer.order).toEqual([]);
           expect(answer.reasons.length).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /** Members that did not answer: what the cluster itself last heard of them, and from which clock that is counted. */
 import { describe, expect, test } from 'vitest';
-import type { ClusterSettings, Reach } from '../../../src/domain/observation/observation.ts';
+import type { ClusterSettings, Reachability } from '../../../src/domain/observation/observation.ts';
 import { findingOf, summaryOf } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, three, UNREACHABLE } from '../../support/observation.ts';
@@ -96,7 +96,7 @@ describe('a member that does not answer', () => {
     expect(only.title).toBe('No member can be reached: m1 does not answer');
   });
 
-  test.each<readonly [Reach, string]>([
+  test.each<readonly [Reachability, string]>([
     [{ kind: 'auth-failed', text: '' }, 'auth-failed'],
     [{ kind: 'sudo-refused', text: '' }, 'sudo-refused'],
     [{ kind: 'host-key-refused', reason: 'unknown', text: '' }, 'host-key-changed'],

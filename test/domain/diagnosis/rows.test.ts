@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { chooseRows, disagreeingReads } from '../../../src/domain/diagnosis/rows.ts';
+import { chooseNodesTable, listConflictingReads } from '../../../src/domain/diagnosis/rows.ts';
 import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
 import { NOW, observationOf } from '../../support/observation.ts';
 
@@ -14,7 +14,7 @@ function observed(...facts: readonly Partial<MemberFacts>[]): ClusterObservation
 
 describe('chooseRows', () => {
   test('a live read of a serving member beats a newer live read of a waiting one', () => {
-    const chosen = chooseRows(
+    const chosen = chooseNodesTable(
       observed(
         { ready: 'not-ready', nodes: table({ at: NOW }) },
         { ready: 'ready', nodes: table({ at: NOW - 5_000 }) },
@@ -24,7 +24,7 @@ describe('chooseRows', () => {
   });
 
   test('any live read beats every dump', () => {
-    const chosen = chooseRows(
+    const chosen = chooseNodesTable(
       observed(
         { ready: 'no-answer', nodes: table({ source: 'disk', at: NOW }) },
         { ready: 'not-ready', nodes: table({ at: NOW - 9_000 }) },
@@ -34,7 +34,7 @@ describe('chooseRows', () => {
   });
 
   test('of dumps the newest wins, after each clock is set right', () => {
-    const chosen = chooseRows(
+    const chosen = chooseNodesTable(
       observed(
         { ready: 'not-asked', clockOffsetMs: 3_600_000, nodes: table({ source: 'disk', at: NOW }) },
         { ready: 'not-asked', clockOffsetMs: 0, nodes: table({ source: 'disk', at: NOW - 60_000 }) },
@@ -46,8 +46,8 @@ describe('chooseRows', () => {
   test('an empty dump, and the table of a server on its own, are no tables', () => {
     const alone = table();
     const row = { ...alone.rows[0]!, address: '0.0.0.0' };
-    expect(chooseRows(observed({ nodes: table({ rows: [] }) }, { nodes: { ...alone, rows: [row] } }))).toBeNull();
-    expect(chooseRows(observed({ clustered: false, nodes: table() }))).toBeNull();
+    expect(chooseNodesTable(observed({ nodes: table({ rows: [] }) }, { nodes: { ...alone, rows: [row] } }))).toBeNull();
+    expect(chooseNodesTable(observed({ clustered: false, nodes: table() }))).toBeNull();
   });
 
   test('live reads with other counts are told, equal ones are not', () => {
@@ -56,14 +56,14 @@ describe('chooseRows', () => {
       { nodes: table({ at: NOW - 10 }, 313) },
       { nodes: table({ at: NOW - 20 }) },
     );
-    expect(disagreeingReads(observation, chooseRows(observation)).map((one) => one.member)).toEqual(['m2']);
+    expect(listConflictingReads(observation, chooseNodesTable(observation)).map((one) => one.member)).toEqual(['m2']);
   });
 
   test('heartbeats move between two reads: that is no disagreement', () => {
     const later = table();
     const beaten = { ...later, rows: later.rows.map((row) => ({ ...row, heartbeatMs: NOW })) };
     const observation = observed({ nodes: table() }, { nodes: beaten });
-    expect(disagreeingReads(observation, chooseRows(observation))).toEqual([]);
+    expect(listConflictingReads(observation, chooseNodesTable(observation))).toEqual([]);
   });
 
   test('a copy on disk disagrees with nobody, and neither does another order of rows', () => {
@@ -73,7 +73,7 @@ describe('chooseRows', () => {
       { ready: 'no-answer', nodes: table({ source: 'disk' }, 313) },
       { nodes: { ...other, rows: other.rows.toReversed() } },
     );
-    expect(disagreeingReads(observation, chooseRows(observation))).toEqual([]);
-    expect(disagreeingReads(observed({ nodes: null }), null)).toEqual([]);
+    expect(listConflictingReads(observation, chooseNodesTable(observation))).toEqual([]);
+    expect(listConflictingReads(observed({ nodes: null }), null)).toEqual([]);
   });
 });

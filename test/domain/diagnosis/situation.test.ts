@@ -1,13 +1,18 @@
 /** What the first look makes of an observation: whose facts count, by which clock, and which failure is the present one. */
 import { describe, expect, test } from 'vitest';
-import { currentFatal, memberNow, type Situation, situationOf } from '../../../src/domain/diagnosis/situation.ts';
+import {
+  findCurrentFatal,
+  getMemberTime,
+  type DiagnosisContext,
+  buildDiagnosisContext,
+} from '../../../src/domain/diagnosis/situation.ts';
 import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domain/observation/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function viewOf(daemon: DaemonState, facts: Partial<MemberFacts> = {}): Situation['reached'][number] {
-  return situationOf(observationOf({ members: [{ name: 'm1', daemon, facts }] }), RELEASES).reached[0]!;
+function viewOf(daemon: DaemonState, facts: Partial<MemberFacts> = {}): DiagnosisContext['reached'][number] {
+  return buildDiagnosisContext(observationOf({ members: [{ name: 'm1', daemon, facts }] }), RELEASES).reached[0]!;
 }
 
 const behind = (ago: number): LogFact => logLine('behind_fatal', 'fatal', 'version is behind', ago);
@@ -18,7 +23,7 @@ describe('an observation', () => {
     const members = observation.members.map(
       (one, index): MemberObservation => (index === 1 ? { ...one, reach: UNREACHABLE } : one),
     );
-    const { reached, members: views } = situationOf({ ...observation, members }, RELEASES);
+    const { reached, members: views } = buildDiagnosisContext({ ...observation, members }, RELEASES);
     expect(reached.map(({ member }) => member)).toEqual(['m1', 'm3']);
     expect(views[1]).toMatchObject({ reachable: false, phase: 'unknown', installed: null, row: { name: 'm2' } });
     expect(views[1]?.observation.facts).toBeNull();
@@ -52,7 +57,10 @@ describe('an observation', () => {
   });
 
   test('has the rows of its own members, by name', () => {
-    const { members } = situationOf(observationOf({ members: three({}), row: { m2: { name: 'x' } } }), RELEASES);
+    const { members } = buildDiagnosisContext(
+      observationOf({ members: three({}), row: { m2: { name: 'x' } } }),
+      RELEASES,
+    );
     expect(members.map(({ row }) => row?.name ?? null)).toEqual(['m1', null, 'm3']);
   });
 });
@@ -63,12 +71,12 @@ describe('the clock of a member', () => {
     [-7_000, NOW - 7_000],
     [null, NOW],
   ])('that is off by %j ms', (clockOffsetMs, now) => {
-    expect(memberNow(viewOf('serving', { clockOffsetMs }).observation)).toBe(now);
+    expect(getMemberTime(viewOf('serving', { clockOffsetMs }).observation)).toBe(now);
   });
 
   test('that was not reached is taken for ours', () => {
     const [one] = observationOf({ members: [{ name: 'm1', reach: UNREACHABLE }] }).members;
-    expect(memberNow(one!)).toBe(NOW);
+    expect(getMemberTime(one!)).toBe(NOW);
   });
 });
 
@@ -85,6 +93,6 @@ describe('the failure that keeps a member down', () => {
     ['whose state file says that it crashed holds too', 'stopped', { log: [behind(DAY)], stateFile: 'crashed' }, true],
     ['without a fatal line is none', 'failed', { log: [] }, false],
   ])('%s', (_, daemon, facts, expected) => {
-    expect(currentFatal(viewOf(daemon, facts))?.pattern ?? null).toBe(expected ? 'behind_fatal' : null);
+    expect(findCurrentFatal(viewOf(daemon, facts))?.pattern ?? null).toBe(expected ? 'behind_fatal' : null);
   });
 });

@@ -1,25 +1,25 @@
 /** The questions about versions that several rules ask, at their edges: unknown schemas, no table, pending and evacuated rows. */
 import { describe, expect, test } from 'vitest';
-import { type Situation, situationOf } from '../../../src/domain/diagnosis/situation.ts';
+import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import {
-  allKnown,
-  clusterWorks,
-  commonCount,
-  comparedRows,
-  effectiveCount,
-  highestSchema,
-  isDown,
-  known,
-  rowsAbove,
-  schemaAbove,
+  areAllMeasured,
+  isClusterOperational,
+  findCommonCount,
+  listComparedRows,
+  getEffectiveCount,
+  getHighestSchema,
+  isMemberDown,
+  listMeasuredMembers,
+  listRowsAbove,
+  hasNewerSchema,
 } from '../../../src/domain/diagnosis/skew.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function situation(spec: ObservationSpec): Situation {
-  return situationOf(observationOf(spec), RELEASES);
+function situation(spec: ObservationSpec): DiagnosisContext {
+  return buildDiagnosisContext(observationOf(spec), RELEASES);
 }
 
 /** A build of no known release: what its binary says is all that is known of it. */
@@ -38,14 +38,14 @@ function ownBuild(extensions: number, schema: number | null): Partial<MemberFact
 
 describe('whether every member is known', () => {
   test('is so when each answered and its count was read', () => {
-    expect(allKnown(situation({ members: three({}) }))).toBe(true);
-    expect(allKnown(situation({ members: three({}, { m3: { reach: UNREACHABLE } }) }))).toBe(false);
-    expect(allKnown(situation({ members: [] }))).toBe(false);
+    expect(areAllMeasured(situation({ members: three({}) }))).toBe(true);
+    expect(areAllMeasured(situation({ members: three({}, { m3: { reach: UNREACHABLE } }) }))).toBe(false);
+    expect(areAllMeasured(situation({ members: [] }))).toBe(false);
   });
 });
 
 describe('the count that all have in common', () => {
-  const common = (spec: ObservationSpec) => commonCount(known(situation(spec)));
+  const common = (spec: ObservationSpec) => findCommonCount(listMeasuredMembers(situation(spec)));
 
   test('has the schema of those whose schema is known', () => {
     const members = three({}, { m1: { facts: ownBuild(318, null) } });
@@ -68,13 +68,13 @@ describe('what a member counts now', () => {
     ['the daemon with its bump', { facts: { extensionBump: 5 } }, 323],
     ['the binary with its bump', { daemon: 'stopped', facts: { extensionBump: -3 } }, 315],
   ] as const)('is that of %s', (_, member, expected) => {
-    const [view] = known(situation({ members: [{ name: 'm1', ...member }] }));
-    expect(effectiveCount(view!)).toBe(expected);
+    const [view] = listMeasuredMembers(situation({ members: [{ name: 'm1', ...member }] }));
+    expect(getEffectiveCount(view!)).toBe(expected);
   });
 });
 
 describe('rows', () => {
-  const states = (spec: Partial<ObservationSpec> = {}): Situation =>
+  const states = (spec: Partial<ObservationSpec> = {}): DiagnosisContext =>
     situation({
       members: three({}),
       rows: 336,
@@ -83,14 +83,14 @@ describe('rows', () => {
     });
 
   test('that a starting daemon compares are neither pending nor evacuated', () => {
-    expect(comparedRows(states()).map(({ name }) => name)).toEqual(['m3']);
-    expect(comparedRows(situation({ members: three({}) })).map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
-    expect(comparedRows(states({ rows: null }))).toEqual([]);
+    expect(listComparedRows(states()).map(({ name }) => name)).toEqual(['m3']);
+    expect(listComparedRows(situation({ members: three({}) })).map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
+    expect(listComparedRows(states({ rows: null }))).toEqual([]);
   });
 
   test('above a count have the same schema; an evacuated one is among them, a pending one is not', () => {
     const above = (extensions: number, schema: number | null, spec: Partial<ObservationSpec> = {}) =>
-      rowsAbove(states(spec), { extensions, schema }).map(({ name }) => name);
+      listRowsAbove(states(spec), { extensions, schema }).map(({ name }) => name);
     expect(above(335, 60)).toEqual(['m2', 'm3']);
     expect(above(336, 60)).toEqual([]);
     expect(above(335, 61)).toEqual([]);
@@ -100,22 +100,22 @@ describe('rows', () => {
 
   test('or the database itself may have the highest schema', () => {
     const high = situation({ members: three({}), row: { m2: { schema: 61 } }, databaseSchema: 60 });
-    expect(highestSchema(high)).toBe(61);
-    expect(highestSchema(situation({ members: three({}), databaseSchema: 62 }))).toBe(62);
-    expect(highestSchema(situation({ members: three({}), rows: null }))).toBe(0);
-    expect([60, 61, 62, null].map((schema) => schemaAbove(high, schema))).toEqual([true, false, false, false]);
-    expect(schemaAbove(situation({ members: three({}), rows: null }), -1)).toBe(false);
+    expect(getHighestSchema(high)).toBe(61);
+    expect(getHighestSchema(situation({ members: three({}), databaseSchema: 62 }))).toBe(62);
+    expect(getHighestSchema(situation({ members: three({}), rows: null }))).toBe(0);
+    expect([60, 61, 62, null].map((schema) => hasNewerSchema(high, schema))).toEqual([true, false, false, false]);
+    expect(hasNewerSchema(situation({ members: three({}), rows: null }), -1)).toBe(false);
   });
 });
 
 describe('a cluster', () => {
   test('works when somebody serves and the table was read live', () => {
-    expect(clusterWorks(situation({ members: three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) }))).toBe(
-      true,
-    );
-    expect(clusterWorks(situation({ members: three({}), source: 'disk' }))).toBe(false);
-    expect(clusterWorks(situation({ members: three({}), rows: null }))).toBe(false);
-    expect(clusterWorks(situation({ members: three({ daemon: 'waiting' }), source: 'live' }))).toBe(false);
+    expect(
+      isClusterOperational(situation({ members: three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) })),
+    ).toBe(true);
+    expect(isClusterOperational(situation({ members: three({}), source: 'disk' }))).toBe(false);
+    expect(isClusterOperational(situation({ members: three({}), rows: null }))).toBe(false);
+    expect(isClusterOperational(situation({ members: three({ daemon: 'waiting' }), source: 'live' }))).toBe(false);
   });
 
   test.each([
@@ -125,6 +125,6 @@ describe('a cluster', () => {
     ['stopped', true],
     ['failed', true],
   ] as const)('has a member that is %s: down is %j', (daemon, down) => {
-    expect(situation({ members: [{ name: 'm1', daemon }] }).reached.map(isDown)).toEqual([down]);
+    expect(situation({ members: [{ name: 'm1', daemon }] }).reached.map(isMemberDown)).toEqual([down]);
   });
 });

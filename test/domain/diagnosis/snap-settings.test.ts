@@ -1,7 +1,7 @@
 /** A closed store, and a channel that does not fit the installed LXD. */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { titleOf } from '../../../src/messages/findings/index.ts';
+import { formatFindingTitle } from '../../../src/messages/findings/index.ts';
 import { NOW, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
@@ -20,7 +20,7 @@ test.each([
 ])('a closed store with the deadline %s', (opensAt, severity, words) => {
   const [finding, ...others] = findingsOf({}, { m2: closed(opensAt) });
   expect([finding, others]).toMatchObject([{ kind: 'store-closed', members: ['m2'], severity }, []]);
-  expect(titleOf(finding)).toContain(words);
+  expect(formatFindingTitle(finding)).toContain(words);
 });
 
 test('a member whose store is closed is not said to refresh itself', () => {

@@ -1,30 +1,34 @@
 /** What a version or a revision that somebody names comes to in numbers, and which command is offered to ask about a move. */
 import { describe, expect, test } from 'vitest';
-import { type Situation, situationOf } from '../../../src/domain/diagnosis/situation.ts';
+import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import {
-  askCommand,
-  fixedIn,
-  type MoveTarget,
-  type TargetAnswer,
-  targetOf,
+  suggestCheckCommand,
+  findFirstFixedRelease,
+  type VersionTarget,
+  type VersionTargetResult,
+  resolveVersionTarget,
 } from '../../../src/domain/diagnosis/target.ts';
 import type { BinaryFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { presentSeries, type ReleaseTable } from '../../../src/domain/observation/release.ts';
+import { listInstalledSeries, type ReleaseTable } from '../../../src/domain/observation/release.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
-import { commandWords } from '../../../src/domain/finding/remediation.ts';
+import { formatNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
-function situation(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): Situation {
-  return situationOf(observationOf({ members }), releases);
+function situation(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): DiagnosisContext {
+  return buildDiagnosisContext(observationOf({ members }), releases);
 }
 
-function answer(members: ObservationSpec['members'], to: string, releases: ReleaseTable = RELEASES): TargetAnswer {
-  return targetOf(situation(members, releases), to);
+function answer(
+  members: ObservationSpec['members'],
+  to: string,
+  releases: ReleaseTable = RELEASES,
+): VersionTargetResult {
+  return resolveVersionTarget(situation(members, releases), to);
 }
 
-function known(members: ObservationSpec['members'], to: string, releases: ReleaseTable = RELEASES): MoveTarget {
+function known(members: ObservationSpec['members'], to: string, releases: ReleaseTable = RELEASES): VersionTarget {
   const found = answer(members, to, releases);
   if (found.kind !== 'known') throw new Error(found.reason.of);
   return found.target;
@@ -169,7 +173,7 @@ describe('a revision', () => {
 });
 
 describe('the series that are present', () => {
-  const presentOf = (members: ObservationSpec['members']) => presentSeries(RELEASES, situation(members).reached);
+  const presentOf = (members: ObservationSpec['members']) => listInstalledSeries(RELEASES, situation(members).reached);
 
   test('are those of the members that answered, each once', () => {
     expect(presentOf(three({}, { m3: { build: '5.4' } }))).toEqual(['5.0', '5']);
@@ -178,7 +182,7 @@ describe('the series that are present', () => {
   });
 
   test('have a first release that waits instead of failing, or none', () => {
-    expect(['5.0', '5.21', '6', '7', null].map((series) => fixedIn(RELEASES, series))).toEqual([
+    expect(['5.0', '5.21', '6', '7', null].map((series) => findFirstFixedRelease(RELEASES, series))).toEqual([
       null,
       '5.21.4',
       '6.4',
@@ -199,12 +203,12 @@ describe('the command that asks about a move', () => {
     ['or nothing, without a series or a schema to go by', unlabelled, 0, 'explain prod'],
     ['or nothing, when no release knows the schema', () => three({}), 99, 'explain prod'],
   ])('%s', (_, members, schema, command) => {
-    expect(commandWords(askCommand(situation(members()), schema))).toBe(command);
+    expect(formatNextCommand(suggestCheckCommand(situation(members()), schema))).toBe(command);
   });
 
   test('names no candidate of a release', () => {
     const [plain] = RELEASES.releases.filter(({ version }) => version === '5.0.5');
     const releases = { ...RELEASES, releases: [...RELEASES.releases, { ...plain!, version: '5.0.6~candidate' }] };
-    expect(commandWords(askCommand(situation(three({}), releases)))).toBe('check prod --to 5.0.5');
+    expect(formatNextCommand(suggestCheckCommand(situation(three({}), releases)))).toBe('check prod --to 5.0.5');
   });
 });

@@ -2,29 +2,29 @@
 import { describe, expect, test } from 'vitest';
 import {
   binaryEvidence,
-  buildOf,
+  getInstalledBuild,
   logEvidence,
-  oneLine,
-  releaseWord,
+  toSingleLine,
+  getInstalledRelease,
   rowEvidence,
   runningEvidence,
   sshEvidence,
 } from '../../../src/domain/diagnosis/text.ts';
-import { listOf } from '../../../src/messages/grammar.ts';
-import { type Situation, situationOf } from '../../../src/domain/diagnosis/situation.ts';
-import type { MemberFacts, Reach, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { buildWords } from '../../../src/messages/grammar.ts';
+import { listTruncated } from '../../../src/messages/grammar.ts';
+import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
+import type { MemberFacts, Reachability, SnapFacts } from '../../../src/domain/observation/observation.ts';
+import { formatBuild } from '../../../src/messages/grammar.ts';
 import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { aSnap } from '../../support/member-facts.ts';
 import { evidenceInWords } from '../../support/diagnosing.ts';
 
-function situation(spec: ObservationSpec): Situation {
-  return situationOf(observationOf(spec), RELEASES);
+function situation(spec: ObservationSpec): DiagnosisContext {
+  return buildDiagnosisContext(observationOf(spec), RELEASES);
 }
 
-function viewOf(spec: Omit<MemberSpec, 'name'>): Situation['reached'][number] {
+function viewOf(spec: Omit<MemberSpec, 'name'>): DiagnosisContext['reached'][number] {
   return situation({ members: [{ ...spec, name: 'm1' }] }).reached[0]!;
 }
 
@@ -44,7 +44,7 @@ describe('a list of names', () => {
     [['a', 'b', 'c', 'd', 'e', 'f', 'g'], 'a, b, c, d, e and 2 more'],
     [['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'], 'a, b, c, d, e and 3 more'],
   ])('%j', (words, text) => {
-    expect(listOf(words)).toBe(text);
+    expect(listTruncated(words)).toBe(text);
   });
 });
 
@@ -56,23 +56,25 @@ describe('what a member has', () => {
     ['nothing that is known', { ...UNREAD, snap: snap('git-1') }, 'an unknown release'],
     ['no snap that could be read', { ...UNREAD, snap: null }, 'an unknown release'],
   ])('%s', (_, facts, words) => {
-    expect(buildWords(buildOf(viewOf({ daemon: 'stopped', facts })))).toBe(words);
+    expect(formatBuild(getInstalledBuild(viewOf({ daemon: 'stopped', facts })))).toBe(words);
   });
 
   test('is a release by its number alone: the rest of a version is remote text', () => {
-    const words = ['5.0.2-838e1b2', '6.4', 'git-1', null].map((version) => releaseWord({ ...viewOf({}), version }));
+    const words = ['5.0.2-838e1b2', '6.4', 'git-1', null].map((version) =>
+      getInstalledRelease({ ...viewOf({}), version }),
+    );
     expect(words).toEqual(['5.0.2', '6.4', null, null]);
   });
 });
 
 describe('remote text', () => {
   test('is one line: every run of control characters and line ends is one space', () => {
-    expect(oneLine(' a\r\n\tb\u001b[31mc\u2028\u2029d\u200b\u202ee\u0000 ')).toBe('a b [31mc d e');
+    expect(toSingleLine(' a\r\n\tb\u001b[31mc\u2028\u2029d\u200b\u202ee\u0000 ')).toBe('a b [31mc d e');
   });
 
   test('is cut at five hundred characters, with a sign that it was', () => {
-    expect(oneLine('x'.repeat(500))).toBe('x'.repeat(500));
-    expect(oneLine('x'.repeat(501))).toBe(`${'x'.repeat(499)}…`);
+    expect(toSingleLine('x'.repeat(500))).toBe('x'.repeat(500));
+    expect(toSingleLine('x'.repeat(501))).toBe(`${'x'.repeat(499)}…`);
   });
 });
 
@@ -83,7 +85,7 @@ describe('evidence', () => {
     expect(evidence).toEqual({ member: 'm1', source: 'log', at: 7, text: 'no leader' });
   });
 
-  test.each<readonly [Reach, string]>([
+  test.each<readonly [Reachability, string]>([
     [{ kind: 'answered' }, 'answered'],
     [{ kind: 'timed-out', text: 'after 10 s' }, 'timed-out: after 10 s'],
   ])('of the login says %o', (reach, text) => {

@@ -1,14 +1,14 @@
 /** The net below all rules: whoever is down and named by none of them. */
 import { describe, expect, test } from 'vitest';
-import { situationOf } from '../../../src/domain/diagnosis/situation.ts';
-import { unexplainedDown } from '../../../src/domain/diagnosis/unexplained.ts';
+import { buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
+import { checkUnexplainedOffline } from '../../../src/domain/diagnosis/unexplained.ts';
 import { inWords } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, observationOf, three } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
 function unexplained(spec: ObservationSpec, ...named: readonly string[]) {
-  const found = unexplainedDown(situationOf(observationOf(spec), RELEASES), new Set(named));
+  const found = checkUnexplainedOffline(buildDiagnosisContext(observationOf(spec), RELEASES), new Set(named));
   return found.map(inWords);
 }
 

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
 import { anySpec } from '../../support/any-observation.ts';
@@ -22,7 +22,7 @@ function lineOf(spec: ObservationSpec, index: number): string {
     const planned = plan(observation, { strategy });
     return planned.kind === 'plan' ? `${strategy}!` : `${strategy} ${codesOf(planned).join(',')}`;
   });
-  const move = checkMove(observation, diagnosis, RELEASES, '5.0.4').verdict;
+  const move = checkVersionChange(observation, diagnosis, RELEASES, '5.0.4').verdict;
   return `${index}: ${phases.join('; ')} | ${findings.join('; ')} | ${plans.join('; ')} | ${move}`;
 }
 

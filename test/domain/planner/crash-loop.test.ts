@@ -1,12 +1,12 @@
 /** A cluster in a crash loop shows something else at every moment. The verdict must be the same at all of them. */
 import { describe, expect, test } from 'vitest';
-import { patchMark } from '../../../src/domain/common/ids.ts';
+import { buildPatchHeader } from '../../../src/domain/common/ids.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { planRecovery } from '../../../src/domain/planner/index.ts';
-import { stillHolds } from '../../../src/domain/planner/revalidate.ts';
+import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLog } from '../../../src/lxd/parse/log.ts';
-import { VERBS } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
 import { NOW, observationOf, three } from '../../support/observation.ts';
 import { codesOf, inputOf, plan, requirePlan, RUN } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
@@ -76,8 +76,10 @@ describe('a dump that holds an old raft snapshot', () => {
   });
 
   test('on every member is a reason to probe again, not to drop an approved plan', () => {
-    const approved = requirePlan(planRecovery(inputOf(current), VERBS));
-    expect(stillHolds(approved, inputOf(outdated(['m1', 'm2', 'm3'])), VERBS)).toMatchObject({ mayBlur: true });
+    const approved = requirePlan(planRecovery(inputOf(current), STEP_TYPES));
+    expect(revalidatePlan(approved, inputOf(outdated(['m1', 'm2', 'm3'])), STEP_TYPES)).toMatchObject({
+      mayBeTransient: true,
+    });
   });
 });
 
@@ -85,7 +87,7 @@ describe('a patch file on every member', () => {
   const file = (patchGlobal) => ({
     facts: { leftovers: { patchGlobal, patchLocal: false, recoveryTarball: false, lxdDebug: false } },
   });
-  const OWN = file(`${patchMark(RUN)}\nUPDATE nodes …`);
+  const OWN = file(`${buildPatchHeader(RUN)}\nUPDATE nodes …`);
   const undo = { strategy: 'rollback', undo: { run: RUN, count: 402 } };
   const patched = (each) => observationOf({ members: three({ ...LOW, daemon: 'serving' }, each) });
 

@@ -1,8 +1,13 @@
 /** What keeps Lockstep from giving a member up or from undoing a run, to the word, and what is said where nothing does. */
 import { test } from 'vitest';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
-import type { ClusterObservation, MemberFacts, NodeRow, Reach } from '../../../src/domain/observation/observation.ts';
-import type { Planned } from '../../../src/domain/plan/plan.ts';
+import type {
+  ClusterObservation,
+  MemberFacts,
+  NodeRow,
+  Reachability,
+} from '../../../src/domain/observation/observation.ts';
+import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { align, clusterOf, snapOf, upgraded, withDatabaseSchema, type Each } from '../../support/moving.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
@@ -13,7 +18,7 @@ import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
 
-function unblock(make: () => ClusterObservation): () => Planned {
+function unblock(make: () => ClusterObservation): () => PlanResult {
   return () => plan(make(), { strategy: 'unblock-dead-row' });
 }
 
@@ -36,7 +41,7 @@ const leftBehind = (facts: Partial<MemberFacts> = {}) =>
 const WAITS_FOR_LEADER = { log: [logLine('no_leader', 'blocked', 'x')] };
 
 test('what keeps a dead member’s row from being changed', async () => {
-  const reach = (given: Reach) => dead({ m3: { reach: given } });
+  const reach = (given: Reachability) => dead({ m3: { reach: given } });
   await expectPlannerGolden('dead-row', {
     nothing: dead(),
     'everybody answers': unblock(() => downgradedAll()),
@@ -89,7 +94,7 @@ test('what keeps a dead member’s row from being changed', async () => {
   });
 });
 
-const DEAD: Readonly<Record<string, () => Planned>> = {
+const DEAD: Readonly<Record<string, () => PlanResult>> = {
   'its row is above': dead(),
   'it was left behind': leftBehind(),
   'its row is above, of LXD with the fix': unblock(() =>
@@ -114,12 +119,12 @@ const RUN = requireRunId('rfirst1');
 const patched = (each: Each = {}, spec: Partial<ObservationSpec> = {}) =>
   clusterOf({ build: '5.21.2', kept: ['5.21.3'] }, each, spec);
 
-function undo(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => Planned {
+function undo(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
   return () => plan(make(), { strategy: 'rollback', undo: { run: RUN, count: 402 }, ...options });
 }
 
 /** Of a run that gave m3 up. */
-function undoGivenUp(make: () => ClusterObservation): () => Planned {
+function undoGivenUp(make: () => ClusterObservation): () => PlanResult {
   return () => {
     const { givenUp } = requirePlan(plan(deadRow(), { strategy: 'unblock-dead-row' }).raw);
     if (givenUp === undefined) throw new Error('nobody was given up');
@@ -132,7 +137,7 @@ const file = (mark: string) => ({
 });
 const OURS = file('-- lockstep rfirst1');
 
-const UNDONE: Readonly<Record<string, () => Planned>> = {
+const UNDONE: Readonly<Record<string, () => PlanResult>> = {
   'the file lies there': undo(() => downgradedAll({ m1: OURS })),
   'the file lies on two': undo(() => downgradedAll({ m1: OURS, m3: OURS })),
   'LXD has taken it': undo(() => patched()),

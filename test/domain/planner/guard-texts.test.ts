@@ -2,12 +2,12 @@
 import { test } from 'vitest';
 import type {
   ClusterObservation,
-  MarkerFacts,
+  LockFacts,
   MemberFacts,
-  Reach,
+  Reachability,
   SnapChange,
 } from '../../../src/domain/observation/observation.ts';
-import type { Planned } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, plan, putBackWhileServing, stoppedAll } from '../../support/planning.ts';
@@ -15,11 +15,11 @@ import { expectPlannerGolden } from '../../support/planner-golden.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 /** The named members with these facts, all crash-looping on 5.21.2 below rows of 402. */
-function on(names: string, facts: Partial<MemberFacts>): () => Planned {
+function on(names: string, facts: Partial<MemberFacts>): () => PlanResult {
   return () => patch(downgradedAll(Object.fromEntries(names.split(' ').map((name) => [name, { facts }]))));
 }
 
-function patch(observation: ClusterObservation, options: Partial<PlanInput> = {}): Planned {
+function patch(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanResult {
   return plan(observation, { strategy: 'patch-in-place', ...options });
 }
 
@@ -139,11 +139,11 @@ test('the clocks of the members', async () => {
 });
 
 test('members that are not the ones that are meant', async () => {
-  const reach = (m2: Reach, m3?: Reach) => () =>
+  const reach = (m2: Reachability, m3?: Reachability) => () =>
     patch(downgradedAll({ m2: { reach: m2 }, ...(m3 === undefined ? {} : { m3: { reach: m3 } }) }));
-  const changed: Reach = { kind: 'host-key-refused', reason: 'changed', text: 'key changed' };
-  const login: Reach = { kind: 'auth-failed', text: 'Permission denied' };
-  const sudo: Reach = { kind: 'sudo-refused', text: 'sudo: a password is required' };
+  const changed: Reachability = { kind: 'host-key-refused', reason: 'changed', text: 'key changed' };
+  const login: Reachability = { kind: 'auth-failed', text: 'Permission denied' };
+  const sudo: Reachability = { kind: 'sudo-refused', text: 'sudo: a password is required' };
   const row = (name: string, state: 'pending' | 'unknown' | 'evacuated', other?: string) => () =>
     patch(downgradedAll({}, { row: { [name]: { state }, ...(other === undefined ? {} : { [other]: { state } }) } }));
   const server = (serverName: string | null) => () => {
@@ -195,7 +195,7 @@ test('members that are not the ones that are meant', async () => {
 });
 
 test('another installation of Lockstep', async () => {
-  const held = (installation: string, hours: number, more: Partial<Extract<MarkerFacts, { kind: 'held' }>> = {}) =>
+  const held = (installation: string, hours: number, more: Partial<Extract<LockFacts, { kind: 'held' }>> = {}) =>
     ({
       kind: 'held',
       installation,
@@ -207,7 +207,7 @@ test('another installation of Lockstep', async () => {
       ...more,
     }) as const;
   const marked =
-    (m1: MarkerFacts | null, m2: MarkerFacts | null, m3: MarkerFacts | null = null) =>
+    (m1: LockFacts | null, m2: LockFacts | null, m3: LockFacts | null = null) =>
     () =>
       patch(
         downgradedAll({ m1: { facts: { marker: m1 } }, m2: { facts: { marker: m2 } }, m3: { facts: { marker: m3 } } }),

@@ -1,11 +1,11 @@
 /** Bringing members to one build: the steps, and what a person is told of them. */
 import { test } from 'vitest';
-import type { Planned } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import { align, binaryLike, clusterOf, lower, snapOf, upgraded } from '../../support/moving.ts';
 import { downgradedOne } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
-const PLANS: Readonly<Record<string, () => Planned>> = {
+const PLANS: Readonly<Record<string, () => PlanResult>> = {
   'one is brought up': align(() => downgradedOne()),
   'two are brought up': align(() =>
     clusterOf(

@@ -1,8 +1,8 @@
 /** The release table is always late. A release after its end is judged by its version number and by its measured binary. */
 import { expect, test } from 'vitest';
-import { checkMove } from '../../../src/domain/diagnosis/check-move.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { ltsSeriesBetween, trackOf } from '../../../src/domain/observation/release.ts';
+import { listLtsSeriesBetween, findTrack } from '../../../src/domain/observation/release.ts';
 import { releaseTable as releases } from '../../../src/lxd/data/index.ts';
 import { BUILDS } from '../../support/builds.ts';
 import { observationOf, three } from '../../support/observation.ts';
@@ -15,7 +15,7 @@ const keeping = (build, kept) => ({
   facts: { keptVersions: { [BUILDS[kept].revision]: BUILDS[kept].version } },
 });
 const all = (member, each = {}, spec = {}) => observationOf({ members: three(member, each), ...spec });
-const check = (seen, to, published) => checkMove(seen, diagnose(seen, releases), releases, to, published);
+const check = (seen, to, published) => checkVersionChange(seen, diagnose(seen, releases), releases, to, published);
 
 test.each([
   ['5.21.10', { series: '5.21', lts: true, hasFix: true }],
@@ -23,11 +23,14 @@ test.each([
   ['6.10.0', { series: '6', lts: true, hasFix: true }],
   ['7.1', { series: '7', lts: false, hasFix: true }],
 ])('the track of %s', (version, track) => {
-  expect(trackOf(releases, version)).toMatchObject(track);
+  expect(findTrack(releases, version)).toMatchObject(track);
 });
 
 test('series 6 lies between 5.21 and a later one', () => {
-  expect([ltsSeriesBetween(releases, '5.21', '7'), ltsSeriesBetween(releases, '5.21', '6')]).toEqual([['6'], []]);
+  expect([listLtsSeriesBetween(releases, '5.21', '7'), listLtsSeriesBetween(releases, '5.21', '6')]).toEqual([
+    ['6'],
+    [],
+  ]);
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Strategy } from '../../../src/domain/strategies/index.ts';
-import { baselineOf } from '../../../src/domain/planner/index.ts';
+import { captureBaseline } from '../../../src/domain/planner/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { align, clusterOf, type Each } from '../../support/moving.ts';
 import { UNREACHABLE } from '../../support/observation.ts';
@@ -70,7 +70,7 @@ test('what is said where several things are in the way', async () => {
 
 describe('what an end is held against', () => {
   const of = (observation: ClusterObservation, strategy: Strategy | null = null) =>
-    baselineOf({
+    captureBaseline({
       observation,
       diagnosis: diagnose(observation, RELEASES),
       cluster: aCluster(),

@@ -1,7 +1,7 @@
 /** The plans that change rows: every step with its values, and what a person is told before approving. */
 import { expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import type { Planned } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { binaryLike, clusterOf, snapOf, type Each } from '../../support/moving.ts';
 import { observationOf } from '../../support/observation.ts';
@@ -19,15 +19,15 @@ const settings = (healingThresholdS: number | null, shutdownTimeoutMin: number |
 const disk = (databaseBytes: number) => ({ disk: { databaseBytes, freeBytes: 1_000_000_000_000 } });
 const unheld = { snap: snapOf('5.21.2', { held: false }) };
 
-function patch(each: Each = {}, options: Partial<PlanInput> = {}, spec = {}): () => Planned {
+function patch(each: Each = {}, options: Partial<PlanInput> = {}, spec = {}): () => PlanResult {
   return () => plan(downgradedAll(each, spec), { strategy: 'patch-in-place', ...options });
 }
 
-function stop(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => Planned {
+function stop(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
   return () => plan(make(), { strategy: 'stop-patch-start', ...options });
 }
 
-function live(make: () => ClusterObservation): () => Planned {
+function live(make: () => ClusterObservation): () => PlanResult {
   return () => plan(make(), { strategy: 'sql-live' });
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import type { Reach } from '../../../src/domain/observation/observation.ts';
+import type { Reachability } from '../../../src/domain/observation/observation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../../src/chat/views/next.ts';
 import { observationOf, three } from '../../support/observation.ts';
 import { codesOf, downgradedAll, plan } from '../../support/planning.ts';
@@ -26,7 +26,7 @@ describe('a cluster in step on which something else is wrong', () => {
   });
 });
 
-test.each<[string, Reach]>([
+test.each<[string, Reachability]>([
   ['host-key-changed', { kind: 'host-key-refused', reason: 'changed', text: 'x' }],
   ['auth-failed', { kind: 'auth-failed', text: 'x' }],
   ['sudo-refused', { kind: 'sudo-refused', text: 'x' }],

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { stillHolds } from '../../../src/domain/planner/revalidate.ts';
-import { VERBS } from '../../../src/lxd/steps/index.ts';
-import { changedWords } from '../../../src/messages/changed.ts';
+import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { formatPlanChange } from '../../../src/messages/changed.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { downgradedAll, plan, putBackWhileServing, requirePlan, RUN, stoppedAll } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
@@ -11,7 +11,7 @@ import { RELEASES } from '../../support/releases.ts';
 /** What becomes of the approval that was given for `approved` when the run starts at `now`. */
 function after(approved: ClusterObservation, now: ClusterObservation) {
   const given = requirePlan(plan(approved));
-  const holding = stillHolds(
+  const holding = revalidatePlan(
     given,
     {
       observation: now,
@@ -23,9 +23,9 @@ function after(approved: ClusterObservation, now: ClusterObservation) {
       confirmStop: 0,
       run: RUN,
     },
-    VERBS,
+    STEP_TYPES,
   );
-  return holding.kind === 'holds' ? holding : { ...holding, what: changedWords(holding.what) };
+  return holding.kind === 'holds' ? holding : { ...holding, what: formatPlanChange(holding.what) };
 }
 
 describe('an approval holds', () => {
@@ -72,6 +72,6 @@ describe('it does not, and one sentence says why', () => {
       true,
     ],
   ])('%s', (_name, holding, what, mayBlur) => {
-    expect(holding).toMatchObject({ kind: 'changed', what: expect.stringMatching(what), mayBlur });
+    expect(holding).toMatchObject({ kind: 'changed', what: expect.stringMatching(what), mayBeTransient: mayBlur });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, MemberFacts, Reach } from '../../../src/domain/observation/observation.ts';
+import type { ClusterObservation, MemberFacts, Reachability } from '../../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
@@ -24,9 +24,9 @@ function onM2(facts: Partial<MemberFacts>): ClusterObservation {
   return deadRow({ m2: { facts } });
 }
 
-function answering(kind: Reach['kind']): ClusterObservation {
+function answering(kind: Reachability['kind']): ClusterObservation {
   const text = 'no';
-  const reach: Reach = kind === 'host-key-refused' ? { kind, reason: 'changed', text } : { kind, text };
+  const reach: Reachability = kind === 'host-key-refused' ? { kind, reason: 'changed', text } : { kind, text };
   return deadRow({ m3: { reach } });
 }
 

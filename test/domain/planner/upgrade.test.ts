@@ -8,7 +8,7 @@ import type { MemberSpec, ObservationSpec } from '../../support/observation-spec
 import { codesOf, inputOf, plan, requirePlan, type Told } from '../../support/planning.ts';
 import { staged } from '../../support/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../../src/domain/run/downtime.ts';
-import { VERBS } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
 
 type Member = Omit<MemberSpec, 'name'>;
 
@@ -35,7 +35,7 @@ function stagesOf(told: Told): readonly string[] {
 const batchesOf = (told) => stagesOf(told).flatMap((stage) => /^install-staged (.*)/.exec(stage)?.[1] ?? []);
 
 /** As it is stored, without sentences. */
-const stored = (seen) => requirePlan(planRecovery(inputOf(seen, { strategy: 'upgrade' }), VERBS));
+const stored = (seen) => requirePlan(planRecovery(inputOf(seen, { strategy: 'upgrade' }), STEP_TYPES));
 
 const ALL = 'm1 m2 m3';
 const BEFORE = [`back-up ${ALL}`, `check-staged ${ALL}`];

@@ -1,7 +1,7 @@
 /** What is said where versions, counts, schemas or tracks keep Lockstep from writing a row, to the word. */
 import { test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import type { Planned } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
 import { binaryLike, snapOf, withDatabaseSchema, type Each } from '../../support/moving.ts';
@@ -10,11 +10,11 @@ import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/o
 import { downgradedAll, downgradedOne, plan, putBackWhileServing, stoppedAll } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
-function patch(each: Each, spec: Partial<ObservationSpec> = {}, options: Partial<PlanInput> = {}): () => Planned {
+function patch(each: Each, spec: Partial<ObservationSpec> = {}, options: Partial<PlanInput> = {}): () => PlanResult {
   return () => plan(downgradedAll(each, spec), { strategy: 'patch-in-place', ...options });
 }
 
-function of(observation: () => ClusterObservation, options: Partial<PlanInput> = {}): () => Planned {
+function of(observation: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
   return () => plan(observation(), options);
 }
 
@@ -22,7 +22,7 @@ function of(observation: () => ClusterObservation, options: Partial<PlanInput> =
 const every = (facts: Partial<MemberFacts>): Each => ({ m1: { facts }, m2: { facts }, m3: { facts } });
 
 /** All on this build, crash-looping below these rows. */
-function below(build: BuildName, rows: number, facts: Partial<MemberFacts> = {}): () => Planned {
+function below(build: BuildName, rows: number, facts: Partial<MemberFacts> = {}): () => PlanResult {
   return of(() => observationOf({ members: three({ build, daemon: 'crash-looping', facts }), rows }), {
     strategy: 'patch-in-place',
   });

@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../../src/domain/observation/observation.ts';
 import {
-  beginHistory,
-  foldHistory,
-  startRecordOf,
-  verifyLimitMs,
+  createVerifyHistory,
+  updateVerifyHistory,
+  buildStartRecord,
+  computeVerifyTimeoutMs,
   type VerifyHistory,
 } from '../../../src/domain/verification/index.ts';
 import { endOf } from '../../support/judging.ts';
@@ -20,7 +20,7 @@ const START = { heartbeats: { m1: 5, m2: 5, m3: null }, pids: {} };
 function fold(history: VerifyHistory, observation: ClusterObservation, members?: readonly string[]): VerifyHistory {
   const { targets } = requirePlan(plan(downgradedAll())).baseline;
   const concerned = targets.filter(({ member }) => members === undefined || members.includes(member));
-  return foldHistory(history, observation, diagnose(observation, RELEASES), concerned);
+  return updateVerifyHistory(history, observation, diagnose(observation, RELEASES), concerned);
 }
 
 function beating(m1: number | null, m2: number | null, m3: number | null, more: Partial<ObservationSpec> = {}) {
@@ -36,7 +36,7 @@ describe('the start of a run', () => {
   test('is kept with the heartbeats of the table and the processes that ran', () => {
     const facts: Partial<MemberFacts> = { process: null };
     const seen = endOf({ m2: { facts }, m3: { reach: UNREACHABLE } }, { row: { m1: { heartbeatMs: 5 }, m2: null } });
-    expect(startRecordOf(seen, diagnose(seen, RELEASES))).toEqual({
+    expect(buildStartRecord(seen, diagnose(seen, RELEASES))).toEqual({
       heartbeats: { m1: 5, m3: NOW - 4_000 },
       pids: { m1: 1000, m2: null, m3: null },
     });
@@ -44,14 +44,14 @@ describe('the start of a run', () => {
 
   test('knows no heartbeats without a table', () => {
     const seen = endOf({}, { rows: null });
-    expect(startRecordOf(seen, diagnose(seen, RELEASES))).toEqual({
+    expect(buildStartRecord(seen, diagnose(seen, RELEASES))).toEqual({
       heartbeats: {},
       pids: { m1: 1000, m2: 1001, m3: 1002 },
     });
   });
 
   test('begins the history: a heartbeat that was not known is none', () => {
-    expect(beginHistory(START)).toEqual({
+    expect(createVerifyHistory(START)).toEqual({
       start: START,
       allReadyAt: null,
       heartbeats: { m1: [5], m2: [5], m3: [] },
@@ -63,7 +63,7 @@ describe('the start of a run', () => {
 
 describe('the heartbeats', () => {
   test('are added where they went on, member by member', () => {
-    const once = fold(beginHistory(START), beating(5, 6, 7));
+    const once = fold(createVerifyHistory(START), beating(5, 6, 7));
     expect(once.heartbeats).toEqual({ m1: [5], m2: [5, 6], m3: [7] });
     const twice = fold(once, beating(9, null, 7));
     expect(twice.heartbeats).toEqual({ m1: [5, 9], m2: [5, 6], m3: [7] });
@@ -71,12 +71,12 @@ describe('the heartbeats', () => {
   });
 
   test('of a member that was not there at the start count from the first on, except that of no heartbeat ever', () => {
-    const began = beginHistory({ heartbeats: {}, pids: {} });
+    const began = createVerifyHistory({ heartbeats: {}, pids: {} });
     expect(fold(began, beating(1, 0, null)).heartbeats).toEqual({ m1: [1] });
   });
 
   test('of a dump are not heartbeats, nor is there any without a table', () => {
-    const began = beginHistory(START);
+    const began = createVerifyHistory(START);
     expect(fold(began, beating(8, 8, 8, { source: 'disk' })).heartbeats).toEqual(began.heartbeats);
     expect(fold(began, endOf({}, { rows: null })).heartbeats).toEqual(began.heartbeats);
   });
@@ -86,7 +86,7 @@ describe('the moment at which all are ready', () => {
   const seen = beating(6, 7, 8);
 
   test('is when the probe began that found them so, with what it saw', () => {
-    expect(fold(beginHistory(START), seen)).toMatchObject({
+    expect(fold(createVerifyHistory(START), seen)).toMatchObject({
       allReadyAt: NOW - 2_000,
       heartbeatsAtReady: { m1: 6, m2: 7, m3: 8 },
       restarts: { m1: 0, m2: 0, m3: 0 },
@@ -94,21 +94,21 @@ describe('the moment at which all are ready', () => {
   });
 
   test('is kept: later observations add heartbeats alone', () => {
-    const first = fold(beginHistory(START), seen);
+    const first = fold(createVerifyHistory(START), seen);
     const later = fold(first, { ...beating(9, 9, 9), startedAt: NOW + 9_000 });
     expect(later).toEqual({ ...first, heartbeats: { m1: [5, 6, 9], m2: [5, 7, 9], m3: [8, 9] } });
   });
 
   test('is not there while one of those that the plan is about is not ready', () => {
     const waiting = endOf({ m3: { daemon: 'waiting' } });
-    const began = beginHistory(START);
+    const began = createVerifyHistory(START);
     expect(fold(began, waiting)).toMatchObject({ allReadyAt: null, heartbeatsAtReady: {}, restarts: {} });
     expect(fold(began, waiting, ['m1', 'm2']).allReadyAt).toBe(NOW - 2_000);
     expect(fold(began, waiting, ['m3']).allReadyAt).toBeNull();
   });
 
   test('asks for every member where the plan is about none', () => {
-    const began = beginHistory(START);
+    const began = createVerifyHistory(START);
     expect(fold(began, endOf({ m3: { daemon: 'waiting' } }), []).allReadyAt).toBeNull();
     expect(fold(began, seen, []).allReadyAt).toBe(NOW - 2_000);
   });
@@ -117,7 +117,7 @@ describe('the moment at which all are ready', () => {
     const diagnosis = diagnose(seen, RELEASES);
     const without = { ...diagnosis, members: diagnosis.members.filter(({ member }) => member !== 'm2') };
     const { targets } = requirePlan(plan(downgradedAll())).baseline;
-    expect(foldHistory(beginHistory(START), seen, without, targets).allReadyAt).toBeNull();
+    expect(updateVerifyHistory(createVerifyHistory(START), seen, without, targets).allReadyAt).toBeNull();
   });
 
   test('has the restarts of then: those of the second look, else of the first, else none', () => {
@@ -128,9 +128,9 @@ describe('the moment at which all are ready', () => {
       m2: { facts: { unit: { ...unit, restarts: 3, restartsLater: null } } },
       m3: { facts: { unit: null } },
     });
-    expect(fold(beginHistory(START), end).restarts).toEqual({ m1: 4, m2: 3, m3: null });
+    expect(fold(createVerifyHistory(START), end).restarts).toEqual({ m1: 4, m2: 3, m3: null });
     const away = endOf({ m3: { reach: UNREACHABLE } });
-    expect(fold(beginHistory(START), away, ['m1', 'm2']).restarts).toEqual({ m1: 0, m2: 0, m3: null });
+    expect(fold(createVerifyHistory(START), away, ['m1', 'm2']).restarts).toEqual({ m1: 0, m2: 0, m3: null });
   });
 });
 
@@ -140,10 +140,12 @@ describe('the time that the end may take', () => {
   });
 
   test('is one and a half of LXD’s own threshold and ten seconds, whoever could read it', () => {
-    expect(verifyLimitMs(endOf())).toBe(40_000);
+    expect(computeVerifyTimeoutMs(endOf())).toBe(40_000);
     expect(
-      verifyLimitMs(endOf({ m1: { reach: UNREACHABLE }, m2: { facts: { settings: null } }, m3: threshold(60) })),
+      computeVerifyTimeoutMs(
+        endOf({ m1: { reach: UNREACHABLE }, m2: { facts: { settings: null } }, m3: threshold(60) }),
+      ),
     ).toBe(100_000);
-    expect(verifyLimitMs(endOf({ m1: threshold(null), m2: threshold(11), m3: threshold(60) }))).toBe(26_500);
+    expect(computeVerifyTimeoutMs(endOf({ m1: threshold(null), m2: threshold(11), m3: threshold(60) }))).toBe(26_500);
   });
 });

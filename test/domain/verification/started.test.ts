@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Baseline } from '../../../src/domain/plan/baseline.ts';
-import { startedSince } from '../../../src/domain/verification/started.ts';
-import { startedWords } from '../../../src/messages/runs/end.ts';
+import { listStartedInstances } from '../../../src/domain/verification/started.ts';
+import { formatAutoStarted } from '../../../src/messages/runs/end.ts';
 import { endOf } from '../../support/judging.ts';
 import { UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, plan, requirePlan } from '../../support/planning.ts';
@@ -23,8 +23,8 @@ function running(each: Readonly<Record<string, Running>>): ClusterObservation {
   return endOf(Object.fromEntries(Object.entries(each).map(([name, list]) => [name, instances(list)])));
 }
 
-function describeStarted(...given: Parameters<typeof startedSince>): string {
-  return startedWords(startedSince(...given));
+function describeStarted(...given: Parameters<typeof listStartedInstances>): string {
+  return formatAutoStarted(listStartedInstances(...given));
 }
 
 const numbered = (count: number): Running => Array.from({ length: count }, (_, index) => [index + 1, `c${index + 1}`]);

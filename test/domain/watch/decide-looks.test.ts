@@ -3,23 +3,23 @@ import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import {
-  decide,
-  type Decision,
+  decideNotifications,
+  type WatchDecision,
   REFRESH_GRACE_MS,
-  type Surroundings,
-  type Word,
+  type WatchConditions,
+  type WatchNotification,
 } from '../../../src/domain/watch/decide.ts';
-import type { Sight, Trouble } from '../../../src/domain/watch/assessment.ts';
-import { FIRST_STATE, type WatchState } from '../../../src/domain/watch/state.ts';
+import type { Assessment, Alert } from '../../../src/domain/watch/assessment.ts';
+import { INITIAL_WATCH_STATE, type WatchState } from '../../../src/domain/watch/state.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const T0 = Date.UTC(2026, 10, 23);
 const DAY = 86_400_000;
-const LOUD: Surroundings = { quiet: null, isMitigated: false };
-const MUTED: Surroundings = { quiet: 'muted', isMitigated: false };
-const RUN: Surroundings = { quiet: 'run', isMitigated: false };
+const LOUD: WatchConditions = { quiet: null, isMitigated: false };
+const MUTED: WatchConditions = { quiet: 'muted', isMitigated: false };
+const RUN: WatchConditions = { quiet: 'run', isMitigated: false };
 
-function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
+function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
   const key = `${kind}@${names.join(',')}`;
   return {
     key,
@@ -30,31 +30,31 @@ function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
   };
 }
 
-function sight(at: number, parts: Partial<Sight> = {}): Sight {
+function sight(at: number, parts: Partial<Assessment> = {}): Assessment {
   return { at: T0 + at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
 }
 
-type Look = readonly [Sight, Surroundings?];
+type Look = readonly [Assessment, WatchConditions?];
 
 /** The last of these decisions. */
-function after(...looks: readonly Look[]): Decision {
-  let last: Decision = { state: FIRST_STATE, words: [], again: false };
-  for (const [seen, around = LOUD] of looks) last = decide(last.state, seen, around);
+function after(...looks: readonly Look[]): WatchDecision {
+  let last: WatchDecision = { state: INITIAL_WATCH_STATE, words: [], again: false };
+  for (const [seen, around = LOUD] of looks) last = decideNotifications(last.state, seen, around);
   return last;
 }
 
-function wordsOf(...looks: readonly Look[]): readonly (readonly Word['kind'][])[] {
-  let state: WatchState = FIRST_STATE;
+function wordsOf(...looks: readonly Look[]): readonly (readonly WatchNotification['kind'][])[] {
+  let state: WatchState = INITIAL_WATCH_STATE;
   return looks.map(([seen, around = LOUD]) => {
-    const decision = decide(state, seen, around);
+    const decision = decideNotifications(state, seen, around);
     state = decision.state;
     return decision.words.map(({ kind }) => kind);
   });
 }
 
-const down = (): Partial<Sight> => ({ out: [trouble('mixed-binaries', 'm1')] });
-const held = (): Partial<Sight> => ({ warnings: [trouble('auto-refresh-not-held', 'm1')] });
-const refresh = (...waiting: readonly string[]): Partial<Sight> => ({
+const down = (): Partial<Assessment> => ({ out: [trouble('mixed-binaries', 'm1')] });
+const held = (): Partial<Assessment> => ({ warnings: [trouble('auto-refresh-not-held', 'm1')] });
+const refresh = (...waiting: readonly string[]): Partial<Assessment> => ({
   rolling: { waiting: waiting.map(requireMemberName), waitingFor: [requireMemberName('m3')] },
 });
 
@@ -191,7 +191,7 @@ describe('the end of trouble', () => {
   });
 
   test('has no beginning when the watch had told nothing, although it had seen something once', () => {
-    const mitigated: Surroundings = { quiet: null, isMitigated: true };
+    const mitigated: WatchConditions = { quiet: null, isMitigated: true };
     expect(after([sight(0, down()), mitigated], [sight(1), mitigated], [sight(2), mitigated]).words).toEqual([
       { kind: 'over', badSince: null, goodSince: T0 + 1 },
     ]);

@@ -3,19 +3,24 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import { decide, REFRESH_GRACE_MS, type Surroundings, type Word } from '../../../src/domain/watch/decide.ts';
-import type { Sight, Trouble } from '../../../src/domain/watch/assessment.ts';
-import { FIRST_STATE, isWorthKeeping, type WatchState } from '../../../src/domain/watch/state.ts';
+import {
+  decideNotifications,
+  REFRESH_GRACE_MS,
+  type WatchConditions,
+  type WatchNotification,
+} from '../../../src/domain/watch/decide.ts';
+import type { Assessment, Alert } from '../../../src/domain/watch/assessment.ts';
+import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/state.ts';
 import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;
-const LOUD: Surroundings = { quiet: null, isMitigated: false };
+const LOUD: WatchConditions = { quiet: null, isMitigated: false };
 const M1 = requireMemberName('m1');
 const M2 = requireMemberName('m2');
 const M3 = requireMemberName('m3');
 
-function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
+function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
   const members = names.map(requireMemberName);
   return {
     key: `${kind}@${names.join(',')}`,
@@ -26,20 +31,24 @@ function trouble(kind: FindingKind, ...names: readonly string[]): Trouble {
   };
 }
 
-function sight(at: number, parts: Partial<Sight> = {}): Sight {
+function sight(at: number, parts: Partial<Assessment> = {}): Assessment {
   return { at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
 }
 
 interface Told {
   readonly state: WatchState;
-  readonly words: readonly Word[];
+  readonly words: readonly WatchNotification[];
 }
 
-function look(sights: readonly Sight[], around: Surroundings = LOUD, from: WatchState = FIRST_STATE): Told {
+function look(
+  sights: readonly Assessment[],
+  around: WatchConditions = LOUD,
+  from: WatchState = INITIAL_WATCH_STATE,
+): Told {
   let state = from;
-  const words: Word[] = [];
+  const words: WatchNotification[] = [];
   for (const each of sights) {
-    const decision = decide(state, each, around);
+    const decision = decideNotifications(state, each, around);
     state = parseWatchState(JSON.stringify(decision.state));
     words.push(...decision.words);
   }
@@ -50,11 +59,11 @@ const DOWN = { out: [trouble('mixed-binaries', 'm1')], anyServes: true };
 
 describe('what is out of step', () => {
   test('is looked at again soon when it is first seen, and told at the second look with the interval of the first', () => {
-    const good = decide(FIRST_STATE, sight(0), LOUD);
-    const first = decide(good.state, sight(MINUTE, DOWN), LOUD);
+    const good = decideNotifications(INITIAL_WATCH_STATE, sight(0), LOUD);
+    const first = decideNotifications(good.state, sight(MINUTE, DOWN), LOUD);
     expect(first.words).toEqual([]);
     expect(first.again).toBe(true);
-    const second = decide(first.state, sight(MINUTE + 15_000, DOWN), LOUD);
+    const second = decideNotifications(first.state, sight(MINUTE + 15_000, DOWN), LOUD);
     expect(second.words).toMatchObject([{ kind: 'trouble', lastGood: 0, badSince: MINUTE, stuck: null }]);
     expect(second.again).toBe(false);
   });
@@ -100,13 +109,13 @@ describe('what is out of step', () => {
   test('a run on the cluster is neither told nor taken for a sighting', () => {
     const { state } = look([sight(1, DOWN), sight(2, DOWN)], { ...LOUD, quiet: 'run' });
     expect(state.suspicion).toBeNull();
-    expect(decide(state, sight(3, DOWN), LOUD).words).toEqual([]);
+    expect(decideNotifications(state, sight(3, DOWN), LOUD).words).toEqual([]);
   });
 
   test('nothing is told while muted, and what still holds is told when the silence ends', () => {
     const { state, words } = look([sight(1, DOWN), sight(2, DOWN), sight(3, DOWN)], { ...LOUD, quiet: 'muted' });
     expect(words).toEqual([]);
-    expect(decide(state, sight(4, DOWN), LOUD).words).toMatchObject([{ kind: 'trouble', badSince: 1 }]);
+    expect(decideNotifications(state, sight(4, DOWN), LOUD).words).toMatchObject([{ kind: 'trouble', badSince: 1 }]);
   });
 
   test('what a run mitigated is over after two looks, also when the watch had told nothing', () => {
@@ -174,10 +183,10 @@ describe('warnings', () => {
 });
 
 test('a state that can’t be read is a first one, and one that only moved on is not worth a write', () => {
-  expect(parseWatchState('{"told": 3, "suspicion": []')).toEqual(FIRST_STATE);
-  expect(parseWatchState('[]')).toEqual(FIRST_STATE);
-  expect(isWorthKeeping(FIRST_STATE, { ...FIRST_STATE, lastGood: 5, silentLooks: 2 })).toBe(false);
-  expect(isWorthKeeping(FIRST_STATE, { ...FIRST_STATE, flaps: 1 })).toBe(true);
+  expect(parseWatchState('{"told": 3, "suspicion": []')).toEqual(INITIAL_WATCH_STATE);
+  expect(parseWatchState('[]')).toEqual(INITIAL_WATCH_STATE);
+  expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, lastGood: 5, silentLooks: 2 })).toBe(false);
+  expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, flaps: 1 })).toBe(true);
 });
 
 const anyTrouble = fc.constantFrom(
@@ -201,9 +210,9 @@ const anyLook = fc.record({
 const anyStory = fc.array(anyLook, { maxLength: 40 });
 
 interface Moment {
-  readonly seen: Sight;
-  readonly around: Surroundings;
-  readonly words: readonly Word[];
+  readonly seen: Assessment;
+  readonly around: WatchConditions;
+  readonly words: readonly WatchNotification[];
 }
 
 type Story = typeof anyStory extends fc.Arbitrary<infer T> ? T : never;
@@ -213,13 +222,13 @@ function always(holds: (story: Story) => void): void {
 }
 
 function play(story: Story): readonly Moment[] {
-  let state = FIRST_STATE;
+  let state = INITIAL_WATCH_STATE;
   let at = 0;
   return story.map(({ isRolling, quiet, isMitigated, afterMs, ...parts }) => {
     at += afterMs;
     const seen = sight(at, { ...parts, rolling: isRolling ? { waiting: [M3], waitingFor: [M1] } : null });
     const around = { quiet, isMitigated };
-    const decision = decide(state, seen, around);
+    const decision = decideNotifications(state, seen, around);
     state = parseWatchState(JSON.stringify(decision.state));
     return { seen, around, words: decision.words };
   });
@@ -270,7 +279,7 @@ describe('whatever the looks see', () => {
   });
 });
 
-function isAbout(earlier: Moment, now: Sight): boolean {
+function isAbout(earlier: Moment, now: Assessment): boolean {
   if (earlier.seen.rolling !== null) return true;
   return earlier.seen.out.some((before) =>
     now.out.some(({ key, members }) => key === before.key || members.some((name) => before.members.includes(name))),

@@ -3,7 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
-import { availabilityOf, type History, historyOf, type HistoryOptions } from '../../../src/domain/watch/history.ts';
+import {
+  computeAvailability,
+  type AvailabilityHistory,
+  computeHistory,
+  type HistoryOptions,
+} from '../../../src/domain/watch/history.ts';
 import { anEntry } from '../../support/entry.ts';
 
 /** Times are hours of a day, so that sums can be read. */
@@ -25,8 +30,8 @@ function cleared(happenedAt: number, finding: FindingKind, ...names: readonly st
   return { ...found(happenedAt, finding, ...names), kind: 'finding-cleared' };
 }
 
-function told(entries: readonly TimelineEntry[], options: Partial<HistoryOptions> = {}): History {
-  return historyOf([state(0, 'm1', 'serving'), state(0, 'm2', 'serving'), ...entries], { ...DAY, ...options });
+function told(entries: readonly TimelineEntry[], options: Partial<HistoryOptions> = {}): AvailabilityHistory {
+  return computeHistory([state(0, 'm1', 'serving'), state(0, 'm2', 'serving'), ...entries], { ...DAY, ...options });
 }
 
 describe('out of step', () => {
@@ -103,7 +108,7 @@ describe('what nobody saw', () => {
 describe('the span that is asked for', () => {
   test('cuts what began before it and what ends after it', () => {
     const entries = [state(-5, 'm1', 'stopped'), state(-5, 'm2', 'serving'), state(30, 'm1', 'serving')];
-    expect(historyOf(entries, { ...DAY, seenUntil: 40 }).outages).toEqual([{ from: 0, to: 24 }]);
+    expect(computeHistory(entries, { ...DAY, seenUntil: 40 }).outages).toEqual([{ from: 0, to: 24 }]);
   });
 
   test('has no empty outage at its last moment', () => {
@@ -123,6 +128,6 @@ describe('the span that is asked for', () => {
 });
 
 test('half of the time in step is an availability of a half', () => {
-  expect(availabilityOf(told([state(12, 'm1', 'stopped')]))).toBe(0.5);
-  expect(availabilityOf(told([state(0, 'm1', 'stopped')]))).toBe(0);
+  expect(computeAvailability(told([state(12, 'm1', 'stopped')]))).toBe(0.5);
+  expect(computeAvailability(told([state(0, 'm1', 'stopped')]))).toBe(0);
 });

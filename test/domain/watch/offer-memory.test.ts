@@ -1,42 +1,42 @@
 /** Who is asked what the store offers, when, and what is remembered of it. */
 import { describe, expect, test } from 'vitest';
-import type { OfferAnswer } from '../../../src/domain/observation/offer.ts';
+import type { UpdateCheckResult } from '../../../src/domain/observation/offer.ts';
 import {
-  dueFollowers,
-  findAsked,
-  followersOf,
-  type OfferMemory,
-  remember,
+  listDueForUpdateCheck,
+  findUpdateCheck,
+  groupByChannel,
+  type UpdateCheckState,
+  withUpdateCheck,
 } from '../../../src/domain/watch/offer-memory.ts';
-import { parseOfferMemory } from '../../../src/app/watch/remembered.ts';
+import { parseUpdateState } from '../../../src/app/watch/remembered.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
 const HOUR = 3_600_000;
-const UP_TO_DATE: OfferAnswer = { kind: 'up-to-date' };
-const UNKNOWN: OfferAnswer = { kind: 'unknown', text: 'no route to the store' };
-const OFFERED: OfferAnswer = { kind: 'offered', version: '5.0.4-a3c1b2d', revision: '504' };
+const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };
+const UNKNOWN: UpdateCheckResult = { kind: 'unknown', text: 'no route to the store' };
+const OFFERED: UpdateCheckResult = { kind: 'offered', version: '5.0.4-a3c1b2d', revision: '504' };
 
 type Members = readonly MemberSpec[];
 const ALIKE = three({});
 
-function due(memory: OfferMemory, at: number, members: Members = ALIKE): readonly string[] {
-  return dueFollowers(memory, observationOf({ members }), at).map(({ member }) => member);
+function due(memory: UpdateCheckState, at: number, members: Members = ALIKE): readonly string[] {
+  return listDueForUpdateCheck(memory, observationOf({ members }), at).map(({ member }) => member);
 }
 
 function told(
-  memory: OfferMemory,
+  memory: UpdateCheckState,
   name: string,
-  answer: OfferAnswer,
+  answer: UpdateCheckResult,
   at: number,
   members: Members = ALIKE,
-): OfferMemory {
-  const follower = followersOf(observationOf({ members }))
+): UpdateCheckState {
+  const follower = groupByChannel(observationOf({ members }))
     .flat()
     .find(({ member }) => member === name);
   if (follower === undefined) throw new Error(`${name} follows no channel`);
-  return remember(memory, follower, answer, at);
+  return withUpdateCheck(memory, follower, answer, at);
 }
 
 describe('who is asked', () => {
@@ -86,11 +86,11 @@ describe('who is asked', () => {
 });
 
 describe('what is remembered', () => {
-  const [follower] = followersOf(observationOf({ members: ALIKE })).flat();
+  const [follower] = groupByChannel(observationOf({ members: ALIKE })).flat();
 
   test('an answer stays while later questions have none', () => {
     const memory = told(told({}, 'm1', OFFERED, NOW), 'm1', UNKNOWN, NOW + HOUR);
-    expect(findAsked(memory, follower!)).toMatchObject({
+    expect(findUpdateCheck(memory, follower!)).toMatchObject({
       triedAt: NOW + HOUR,
       answer: { offer: OFFERED, at: NOW },
     });
@@ -99,18 +99,18 @@ describe('what is remembered', () => {
   test('an answer does not outlive the revision that it was given for', () => {
     const memory = told({}, 'm1', OFFERED, NOW);
     const moved = three({}, { m1: { build: '5.0.4' } });
-    const [after] = followersOf(observationOf({ members: moved })).flat();
-    expect(findAsked(memory, after!)).toBeNull();
-    expect(findAsked(told(memory, 'm1', UNKNOWN, NOW + 1, moved), after!)?.answer).toBeNull();
+    const [after] = groupByChannel(observationOf({ members: moved })).flat();
+    expect(findUpdateCheck(memory, after!)).toBeNull();
+    expect(findUpdateCheck(told(memory, 'm1', UNKNOWN, NOW + 1, moved), after!)?.answer).toBeNull();
   });
 
   test('it comes back from its text as it was, and a text that is none is nothing remembered', () => {
     const memory = told(told(told({}, 'm1', OFFERED, NOW), 'm2', UP_TO_DATE, NOW), 'm3', UNKNOWN, NOW);
-    expect(parseOfferMemory(JSON.stringify(memory))).toEqual(memory);
+    expect(parseUpdateState(JSON.stringify(memory))).toEqual(memory);
     for (const text of [null, '', '[]', 'null', '{"m1":1}', '{"m1":{"tracking":"x"}}']) {
-      expect(parseOfferMemory(text)).toEqual({});
+      expect(parseUpdateState(text)).toEqual({});
     }
     const damaged = { m1: { ...memory['m1'], answer: { at: 1, offer: { kind: 'offered', version: 5 } } } };
-    expect(parseOfferMemory(JSON.stringify(damaged))['m1']?.answer).toBeNull();
+    expect(parseUpdateState(JSON.stringify(damaged))['m1']?.answer).toBeNull();
   });
 });

@@ -1,8 +1,8 @@
 /** The warning before a build with another count comes: when it is one, and that it says what a person has to know. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { followersOf, type OfferMemory, remember } from '../../../src/domain/watch/offer-memory.ts';
-import { offeredIn, type Offered } from '../../../src/domain/watch/offered.ts';
+import { groupByChannel, type UpdateCheckState, withUpdateCheck } from '../../../src/domain/watch/offer-memory.ts';
+import { listUpdateFindings, type UpdateFinding } from '../../../src/domain/watch/offered.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
 import { inWords } from '../../support/diagnosing.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
@@ -16,15 +16,15 @@ interface Story {
   readonly said: readonly (readonly [member: string, version: string, revision: string])[];
 }
 
-function warnings({ members, said }: Story): readonly Offered[] {
+function warnings({ members, said }: Story): readonly UpdateFinding[] {
   const observation = observationOf({ members });
-  const followers = followersOf(observation).flat();
-  const memory = said.reduce<OfferMemory>((known, [name, version, revision], at) => {
+  const followers = groupByChannel(observation).flat();
+  const memory = said.reduce<UpdateCheckState>((known, [name, version, revision], at) => {
     const follower = followers.find(({ member }) => member === name);
     if (follower === undefined) throw new Error(`${name} follows no channel`);
-    return remember(known, follower, { kind: 'offered', version, revision }, NOW - 60_000 + at);
+    return withUpdateCheck(known, follower, { kind: 'offered', version, revision }, NOW - 60_000 + at);
   }, {});
-  return offeredIn({ observation, diagnosis: diagnose(observation, RELEASES), memory, releases: RELEASES });
+  return listUpdateFindings({ observation, diagnosis: diagnose(observation, RELEASES), memory, releases: RELEASES });
 }
 
 function only(story: Story) {

@@ -4,7 +4,7 @@ import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnosis/
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import { isSideRemark, sightOf, type Sight } from '../../../src/domain/watch/assessment.ts';
+import { isAdvisory, assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import { aFinding } from '../../support/finding.ts';
 
 type Known = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
@@ -33,9 +33,9 @@ function member(name: string, known: Known = {}): MemberAssessment {
   };
 }
 
-function look(findings: readonly Finding[], members: readonly MemberAssessment[]): Sight {
+function look(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
   const diagnosis: Diagnosis = { findings, members, rows: null };
-  return sightOf(diagnosis, 7);
+  return assessDiagnosis(diagnosis, 7);
 }
 
 const STOPPED_ONE = (): readonly MemberAssessment[] => [member('m1'), member('m2', { phase: 'stopped' })];
@@ -75,7 +75,7 @@ describe('what is worth an incident', () => {
       'same-count-different-version',
       'store-closed',
     ]);
-    expect(kindsThat(isSideRemark)).toEqual(remarks);
+    expect(kindsThat(isAdvisory)).toEqual(remarks);
   });
 
   test.each([

@@ -1,17 +1,17 @@
 /** What a look means: held against diagnoses of whole clusters, not against findings made up by hand. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { sightOf, type Sight } from '../../../src/domain/watch/assessment.ts';
+import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function look(spec: ObservationSpec): Sight {
+function look(spec: ObservationSpec): Assessment {
   const seen = observationOf(spec);
-  return sightOf(diagnose(seen, RELEASES), seen.endedAt);
+  return assessDiagnosis(diagnose(seen, RELEASES), seen.endedAt);
 }
 
-const kinds = (troubles: Sight['out']): readonly string[] => troubles.map(({ kind }) => kind);
+const kinds = (troubles: Assessment['out']): readonly string[] => troubles.map(({ kind }) => kind);
 
 describe('a look at three members', () => {
   test('that are in step is calm', () => {

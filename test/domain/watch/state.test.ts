@@ -1,6 +1,6 @@
 /** What the watch remembers across a restart, and what it makes of a record that was damaged. */
 import { describe, expect, test } from 'vitest';
-import { FIRST_STATE, isWorthKeeping, type WatchState } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/state.ts';
 import { isRecord } from '../../../src/domain/common/json.ts';
 import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 
@@ -20,7 +20,7 @@ const FULL = (): WatchState => ({
 describe('the record of the watch', () => {
   test('comes back as it was written', () => {
     expect(parseWatchState(JSON.stringify(FULL()))).toEqual(FULL());
-    expect(parseWatchState(JSON.stringify(FIRST_STATE))).toEqual(FIRST_STATE);
+    expect(parseWatchState(JSON.stringify(INITIAL_WATCH_STATE))).toEqual(INITIAL_WATCH_STATE);
   });
 
   test('without one, nothing is remembered', () => {
@@ -46,7 +46,7 @@ describe('the record of the watch', () => {
     ['a number', '3'],
     ['an object of something else', '{"colour":"red"}'],
   ])('that is %s counts as none', (_, text) => {
-    expect(parseWatchState(text)).toEqual(FIRST_STATE);
+    expect(parseWatchState(text)).toEqual(INITIAL_WATCH_STATE);
   });
 
   test('loses what is of the wrong type, and keeps the rest', () => {
@@ -83,10 +83,10 @@ describe('the record of the watch', () => {
 
   test('is worth a write when something that is said depends on it', () => {
     const state = FULL();
-    expect(isWorthKeeping(state, { ...state, lastGood: 99, silentLooks: 99 })).toBe(false);
-    for (const [field, value] of Object.entries(FIRST_STATE)) {
+    expect(shouldPersistState(state, { ...state, lastGood: 99, silentLooks: 99 })).toBe(false);
+    for (const [field, value] of Object.entries(INITIAL_WATCH_STATE)) {
       if (field === 'lastGood' || field === 'silentLooks') continue;
-      expect(isWorthKeeping(state, { ...state, [field]: value }), field).toBe(true);
+      expect(shouldPersistState(state, { ...state, [field]: value }), field).toBe(true);
     }
   });
 });

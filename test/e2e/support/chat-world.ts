@@ -102,16 +102,16 @@ export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promis
     log: createMemoryLog(),
     helpNotes: [],
     localChecks: () => Promise.resolve([]),
-    say: (line) => said.push(line),
+    print: (line) => said.push(line),
     endpoints: {
       ...(slack === undefined ? {} : { slackApiUrl: slack.apiUrl }),
       ...(discord === undefined ? {} : { discordRest: { api: discord.apiUrl, version: '10' } }),
     },
-    around: (chat) => recorder.adapter(chat),
+    wrapChat: (chat) => recorder.adapter(chat),
   });
   if (!started.ok) throw new Error(started.error.text);
   cleanup.push(() => started.value.stop());
-  await started.value.greeted;
+  await started.value.chatsStarted;
   return { service: started.value, dataDir: folder.path, recorder, said };
 }
 

@@ -4,8 +4,8 @@
  * stand in one table (parity.ts). Owns what is compared; a test file brings the story.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Data } from '../../../src/domain/json-output.ts';
-import { runRehearsal } from '../../../src/simulator/run.ts';
+import type { JsonOutput } from '../../../src/domain/json-output.ts';
+import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { closeAll, type Cleanup } from './chat-world.ts';
 import { lostWords, plainOf, strangeWords, told, type Told } from './parity.ts';
@@ -17,7 +17,7 @@ export interface ParityStory {
   readonly ownClusters: boolean;
   readonly play: (side: Side) => Promise<void>;
   /** What the console has to tell, so that four empty stories are no parity. */
-  readonly tells: { readonly kinds: readonly Data['kind'][]; readonly words: string };
+  readonly tells: { readonly kinds: readonly JsonOutput['kind'][]; readonly words: string };
 }
 
 const SIDES: readonly ((cleanup: Cleanup, config: string) => Promise<Side>)[] = [
@@ -29,7 +29,7 @@ const SIDES: readonly ((cleanup: Cleanup, config: string) => Promise<Side>)[] = 
 
 async function startCluster(scenario: string, cleanup: Cleanup): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const rehearsal = await runRehearsal({ scenario, dir: folder.path, idleMs: 0 });
+  const rehearsal = await runSimulator({ scenario, dir: folder.path, idleMs: 0 });
   cleanup.push(async () => {
     await rehearsal.close();
     folder.remove();

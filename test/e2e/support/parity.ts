@@ -1,9 +1,9 @@
 /** What is compared between platforms, and the one table of what may differ. */
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
-import { visibleLine } from '../../../src/chat/visible.ts';
+import { toVisibleLine } from '../../../src/chat/visible.ts';
 import { shortTime } from '../../../src/messages/cards/values.ts';
-import type { Data } from '../../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { dataOf, finalOf, type Recorded } from './recorded.ts';
 import type { Side } from './sides.ts';
@@ -76,7 +76,7 @@ export interface Told {
   readonly place: string;
   readonly summary: string;
   /** First and last, ids and times taken out. */
-  readonly data: readonly Data[];
+  readonly data: readonly JsonOutput[];
   readonly message: unknown;
   readonly labels: readonly string[];
 }
@@ -103,7 +103,7 @@ export function told({ messages }: Side): readonly Told[] {
         recorded,
         place: address.user !== null ? 'private' : address.thread === null ? 'root' : 'thread',
         summary: neutral(message.summary),
-        data: ends.map((data) => neutralValue(data) as Data),
+        data: ends.map((data) => neutralValue(data) as JsonOutput),
         message: neutralValue({
           ...message,
           blocks: all.at(-1)?.kind === 'timeline' ? message.blocks.map(withoutRows) : message.blocks,
@@ -207,7 +207,7 @@ function plainInline(part: Inline): string {
 function words(text: string): readonly string[] {
   return text
     .split('\n')
-    .flatMap((line) => visibleLine(line).split(/\s+/))
+    .flatMap((line) => toVisibleLine(line).split(/\s+/))
     .filter((word) => word !== '' && !/^[│─·|]+$/.test(word));
 }
 

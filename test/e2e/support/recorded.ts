@@ -1,14 +1,14 @@
 /** What went through a chat port: every message with all that it has been, in the order in which they were posted. */
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
-import type { Data } from '../../../src/domain/json-output.ts';
+import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import type { Address, ChatPort, Delivery, Rendered } from '../../../src/ports/chat.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../../src/ports/chat.ts';
 
 export interface Recorded {
   readonly id: string;
   readonly address: Address;
   /** Every state, the present one last. */
-  readonly states: Rendered[];
+  readonly states: RenderedMessage[];
 }
 
 export interface Recorder {
@@ -25,7 +25,7 @@ export function createRecorder(): Recorder {
   const messages: Recorded[] = [];
   const waiting = new Map<() => void, number>();
   let handled = 0;
-  const keep = (address: Address, rendered: Rendered, delivery: Delivery): Delivery => {
+  const keep = (address: Address, rendered: RenderedMessage, delivery: DeliveryResult): DeliveryResult => {
     if (delivery.kind !== 'delivered') return delivery;
     const known = messages.find(({ id }) => id === delivery.externalId);
     if (known === undefined) messages.push({ id: delivery.externalId, address, states: [rendered] });
@@ -66,13 +66,13 @@ export function createRecorder(): Recorder {
   };
 }
 
-export function finalOf({ states }: Recorded): Rendered {
+export function finalOf({ states }: Recorded): RenderedMessage {
   const last = states.at(-1);
   if (last === undefined) throw new Error('a message without a state');
   return last;
 }
 
-export function dataOf({ states }: Recorded): readonly Data[] {
+export function dataOf({ states }: Recorded): readonly JsonOutput[] {
   return states.flatMap(({ data }) => (data === null ? [] : [data]));
 }
 

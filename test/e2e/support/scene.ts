@@ -1,7 +1,7 @@
 /** Tests of the built console: each has a data directory, and the rehearsal that a console started there ends with the test. */
 import { join } from 'node:path';
 import { test } from 'vitest';
-import { stopRehearsal } from '../../../src/simulator/ensure.ts';
+import { stopSimulator } from '../../../src/simulator/ensure.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 import { attachTimeline } from '../../support/timeline-tail.ts';
 
@@ -15,7 +15,7 @@ export const scene = test.extend<Scene>({
   home: async ({ task }, use) => {
     const home = makeTemporaryDirectory();
     await use(home);
-    await stopRehearsal(join(home.path, 'rehearsal'));
+    await stopSimulator(join(home.path, 'rehearsal'));
     attachTimeline(task, home.path);
     home.remove();
   },

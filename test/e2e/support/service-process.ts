@@ -1,6 +1,6 @@
 /** The service as a process of its own, on a Slack of the tests. Arguments: `clusters.yaml`, the data directory, and where Slack is. */
 import { startService } from '../../../src/cli/service.ts';
-import { onSignals } from '../../../src/cli/signals.ts';
+import { createShutdownSignal } from '../../../src/cli/signals.ts';
 import { readVersion } from '../../../src/cli/version.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
 import { clustersFor } from './chat-world.ts';
@@ -8,7 +8,7 @@ import { clustersFor } from './chat-world.ts';
 const [configPath = '', dataDir = '', apiUrl = '', botToken = '', appToken = ''] = process.argv.slice(2);
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-const stop = onSignals({ interrupts: true });
+const stop = createShutdownSignal({ interrupts: true });
 const started = await startService({
   config: {
     clusters: clustersFor(configPath, { slack: true, discord: false }),
@@ -22,7 +22,7 @@ const started = await startService({
   log: createMemoryLog(),
   helpNotes: [],
   localChecks: () => Promise.resolve([]),
-  say,
+  print: say,
   endpoints: { slackApiUrl: apiUrl },
 });
 if (!started.ok) throw new Error(started.error.text);

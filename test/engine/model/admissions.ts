@@ -3,7 +3,7 @@
  * from the design, over the events alone: a probe, approvals that count, and for a new lease an open window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
-import { VERBS } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
 import type { Event } from './events.ts';
 
 interface Approval {
@@ -79,5 +79,5 @@ export function admissions(events: readonly Event[], rules: Rules): readonly str
 /** Removing the run's own patch file is allowed at any time. */
 function isChanging(step: string): boolean {
   const [kind] = step.split('@');
-  return kind !== 'remove-patch' && VERBS[kind].effect !== 'read';
+  return kind !== 'remove-patch' && STEP_TYPES[kind].effect !== 'read';
 }

@@ -1,6 +1,6 @@
 /** Where the model's store lives: in memory, or in a data directory with the real backup and restore. */
 import { join } from 'node:path';
-import { copyOut } from '../../../src/adapters/sqlite/copies.ts';
+import { backUpDatabase } from '../../../src/adapters/sqlite/copies.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import type { Store } from '../../../src/ports/store.ts';
@@ -52,7 +52,7 @@ export function onDisk(): Disk {
       },
       backUp() {
         const from = join(directory.path, `backup-${(backups += 1)}`);
-        copyOut(dataDir, from);
+        backUpDatabase(dataDir, from);
         return async (prepare) => {
           await store.close();
           const restored = await restoreDatabase({

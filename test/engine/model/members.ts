@@ -6,7 +6,7 @@
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
-import type { ExecOutcome, ExecRequest, Target, Transport } from '../../../src/ports/transport.ts';
+import type { ExecOutcome, ExecRequest, SshTarget, Transport } from '../../../src/ports/transport.ts';
 import type { PlanStep, StepKind } from '../../../src/domain/plan/step.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
@@ -54,7 +54,7 @@ const NOTHING = { stdout: new Uint8Array(), stderr: new Uint8Array(), truncated:
 export function reachThrough({ members, store, gates, events, markers, now }: MembersDeps): Transport {
   const { cluster } = members;
 
-  async function look(target: Target, request: ExecRequest): Promise<ExecOutcome> {
+  async function look(target: SshTarget, request: ExecRequest): Promise<ExecOutcome> {
     const outcome = await cluster.transport.exec(target, request);
     const blind = members.blindLooks > 0;
     if (blind) members.blindLooks -= 1;
@@ -65,7 +65,7 @@ export function reachThrough({ members, store, gates, events, markers, now }: Me
     return { ...NOTHING, kind: 'exited', code: 0, stdout: new TextEncoder().encode(said) };
   }
 
-  async function order(target: Target, request: ExecRequest): Promise<ExecOutcome> {
+  async function order(target: SshTarget, request: ExecRequest): Promise<ExecOutcome> {
     const { run, step } = await findStep(store, target, request);
     await gates.wait(`exec ${step.call.kind}`);
     const act = (): Promise<ExecOutcome> => cluster.transport.exec(target, { ...request, text: orderText(step.call) });
@@ -115,7 +115,7 @@ export function reachThrough({ members, store, gates, events, markers, now }: Me
 /** Throws for a text that nobody approved for that member. */
 async function findStep(
   store: Store,
-  target: Target,
+  target: SshTarget,
   { text }: ExecRequest,
 ): Promise<{ readonly run: Run; readonly step: PlanStep }> {
   for (const run of await store.listRuns({})) {

@@ -6,14 +6,14 @@ import { createFakeMarkers, type FakeMarkers } from '../../support/markers.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
-import { actionsOf } from '../../../src/app/run/run-actions.ts';
+import { buildRunActions } from '../../../src/app/run/run-actions.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
 import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
 import { checkApprovals } from '../../../src/app/run/approvers.ts';
-import { createPresent } from '../../../src/app/run/present.ts';
+import { createCardRenderer } from '../../../src/app/run/present.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
@@ -29,7 +29,7 @@ import { createGates, createSleepers, quiet, type Gates } from './gates.ts';
 import { probeThrough, reachThrough, seenOf, type Members } from './members.ts';
 import { watchStore } from './watched-store.ts';
 import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
-import type { Markers } from '../../../src/engine/lease/client.ts';
+import type { LeaseClient } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
 
 const KEY = 'a key of the test';
@@ -168,17 +168,17 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   }
 
   /** Deadlines arrive on Lockstep's clock, as from the real markers. */
-  function ownMarkers(): Markers {
+  function ownMarkers(): LeaseClient {
     const own = markers.of('here');
     const translate = (answer) => (answer.kind === 'held' ? { ...answer, until: answer.until + skew } : answer);
     return {
       ...own,
       renew: async (renewal) => translate(await own.renew(renewal)),
-      async take(claim) {
+      async acquire(claim) {
         const isOwn = (name) =>
           markers.held.get(name)?.owner === `here ${claim.run}` && markers.held.get(name).until > now;
         if (!claim.members.every(isOwn)) events.push({ kind: 'acquired', run: claim.run });
-        return translate(await own.take(claim));
+        return translate(await own.acquire(claim));
       },
     };
   }
@@ -191,14 +191,14 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     const reach = { members, store: disk.store, gates, events, markers, now: () => now };
     const findCluster: RunnerDeps['findCluster'] = (name) => clusters.find((one) => one.name === name);
     const chats = new Map([['console', chat] as const]);
-    const present = createPresent({ store, clock, clusters, tokenKey: KEY });
+    const present = createCardRenderer({ store, clock, clusters, tokenKey: KEY });
     const outbox = createOutbox({ store, chats, present, clock, timers: sleepers, log });
     const runner = createRunner({
       store,
       transport: mortal(reachThrough(reach), life),
       prober: mortal(probeThrough(reach, clock), life),
-      catalogue: members.cluster.catalogue,
-      markers: mortal(ownMarkers(), life),
+      catalog: members.cluster.catalogue,
+      leaseClient: mortal(ownMarkers(), life),
       releases: RELEASES,
       findCluster,
       clock,
@@ -208,8 +208,8 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       failpoints,
       checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
       onChange: () => outbox.kick(),
-      tell: () => undefined,
-      onStranded: () => undefined,
+      notify: () => undefined,
+      onOrphaned: () => undefined,
     });
     const deps: AppDeps = {
       clusters,
@@ -337,7 +337,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       await Promise.all(lines.map((text) => inbound(person, { kind: 'line', text })));
     },
     press: (person, token, text) => inbound(person, { kind: 'press', token, text: text ?? null }),
-    buttons: (run) => actionsOf(KEY, run),
+    buttons: (run) => buildRunActions(KEY, run),
     newest: async () => (await disk.store.listRuns({ limit: 1 }))[0] ?? null,
     crash: (codeVersion) => next(codeVersion),
     async restart(codeVersion) {

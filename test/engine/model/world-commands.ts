@@ -63,20 +63,20 @@ export const elsewhereTakes: Command = command('another installation wants the m
   const names = cluster.members.map(({ name }) => name);
   const run = requireRunId('r999999');
   const there = system.markers.of('there');
-  const answer = await there.take({
+  const answer = await there.acquire({
     cluster,
     members: names,
     run,
     by: 'zoe',
     needMs: 60_000,
-    isOver: async () => null,
+    findEndedRun: async () => null,
   });
-  if (answer.kind === 'refused') await there.drop(cluster, names, run);
+  if (answer.kind === 'refused') await there.release(cluster, names, run);
 });
 
 export const elsewhereLeaves: Command = command('the other installation is done', async (_model, system) => {
   const cluster = aCluster();
-  await system.markers.of('there').drop(
+  await system.markers.of('there').release(
     cluster,
     cluster.members.map(({ name }) => name),
     requireRunId('r999999'),

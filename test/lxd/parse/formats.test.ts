@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseDatabases } from '../../../src/lxd/parse/database.ts';
 import { mergeLogs, parseLog } from '../../../src/lxd/parse/log.ts';
-import { nodesOf } from '../../../src/lxd/parse/nodes.ts';
-import type { Parts } from '../../../src/lxd/parse/part.ts';
-import { parseSnapChanges, parseSnapList, parseStoreClosed, withHolds } from '../../../src/lxd/parse/snap.ts';
-import { parseCsv, parseSqlBoxes, parseSqlJson } from '../../../src/lxd/parse/tables.ts';
+import { parseNodesTable } from '../../../src/lxd/parse/nodes.ts';
+import type { ProbeParts } from '../../../src/lxd/parse/part.ts';
+import { parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from '../../../src/lxd/parse/snap.ts';
+import { parseCsv, parseAsciiTables, parseSqlJson } from '../../../src/lxd/parse/tables.ts';
 import { parseTime } from '../../../src/lxd/parse/times.ts';
 import { parseUnit } from '../../../src/lxd/parse/unit.ts';
 
-function parts(content: Readonly<Record<string, string | Uint8Array>>, code = 0): Parts {
+function parts(content: Readonly<Record<string, string | Uint8Array>>, code = 0): ProbeParts {
   return new Map(
     Object.entries(content).map(([name, text]) => [
       name,
@@ -29,7 +29,7 @@ describe('store.access', () => {
     [{ store: '\n', 'store-timer': timer }, null],
     [{}, null],
   ])('%j', (content, expected) => {
-    expect(parseStoreClosed(parts(content))).toEqual(expected);
+    expect(parseStoreBlock(parts(content))).toEqual(expected);
   });
 });
 
@@ -155,13 +155,13 @@ describe('tables', () => {
   };
 
   test('4.0 has `pending` where later releases have `state` (derived from its schema)', () => {
-    expect(nodesOf(NODES_40)?.map(({ state }) => state)).toEqual(['created', 'pending']);
+    expect(parseNodesTable(NODES_40)?.map(({ state }) => state)).toEqual(['created', 'pending']);
   });
 
   test('5.0 and later: 0 created, 1 pending, 2 evacuated, anything else unknown', () => {
     const columns = ['id', 'name', 'address', 'schema', 'api_extensions', 'heartbeat', 'state'];
     const rows = [0, 1, 2, 7].map((state) => [state + 1, 'm', 'a', 73, 402, 'x', state]);
-    expect(nodesOf({ columns, rows })?.map(({ state }) => state)).toEqual([
+    expect(parseNodesTable({ columns, rows })?.map(({ state }) => state)).toEqual([
       'created',
       'pending',
       'evacuated',
@@ -171,7 +171,7 @@ describe('tables', () => {
 
   test('one bad row spoils the table', () => {
     expect(
-      nodesOf({ columns: NODES_40.columns, rows: [...NODES_40.rows, [3, 'm3', '', 'a', 'x', 1, '', 0, 2]] }),
+      parseNodesTable({ columns: NODES_40.columns, rows: [...NODES_40.rows, [3, 'm3', '', 'a', 'x', 1, '', 0, 2]] }),
     ).toBeNull();
   });
 
@@ -184,7 +184,7 @@ describe('tables', () => {
       { columns: ['key', 'value'], rows: [] },
     ]);
     expect(
-      parseSqlBoxes(
+      parseAsciiTables(
         '=> Query 0:\n\n+----+-------+\n| id | name  |\n+----+-------+\n| 1  | <nil> |\n+----+-------+\n\n=> Query 1:\n\n+---+\n| v |\n+---+\n+---+\n',
       ),
     ).toEqual([
@@ -205,8 +205,8 @@ describe('tables', () => {
   );
 
   test('a torn box or CSV is no table', () => {
-    expect(parseSqlBoxes('+---+\n| v |\n+---+\n| 1 |\n')).toBeNull();
-    expect(parseSqlBoxes('+---+\n| v |\n+---+\n| a | b |\n+---+\n')).toBeNull();
+    expect(parseAsciiTables('+---+\n| v |\n+---+\n| 1 |\n')).toBeNull();
+    expect(parseAsciiTables('+---+\n| v |\n+---+\n| a | b |\n+---+\n')).toBeNull();
     expect(parseCsv('a,b\n1\n')).toBeNull();
     expect(parseCsv('a,b\n1,"x')).toBeNull();
   });

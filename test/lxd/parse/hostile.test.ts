@@ -4,18 +4,18 @@ import { describe, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { parseFrame } from '../../../src/lxd/parse/frame.ts';
 import { parseMember, type ParsedMember } from '../../../src/lxd/parse/member.ts';
-import type { Part } from '../../../src/lxd/parse/part.ts';
+import type { ProbePart } from '../../../src/lxd/parse/part.ts';
 
 const SERVING = readFileSync(new URL('../../fixtures/probe/serving.frame', import.meta.url));
 
-function facts(parts: ReadonlyMap<string, Part>): ParsedMember {
+function facts(parts: ReadonlyMap<string, ProbePart>): ParsedMember {
   return parseMember(
     { memberMs: 0, elapsedMs: 0, parts },
     { sentAt: 0, receivedAt: 0, knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns },
   );
 }
 
-function requireParts(): ReadonlyMap<string, Part> {
+function requireParts(): ReadonlyMap<string, ProbePart> {
   const frame = parseFrame(SERVING, 'n1');
   if (!frame.ok) throw new Error(frame.error.text);
   return frame.value.parts;

@@ -4,10 +4,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
-import type { Parts } from '../../../src/lxd/parse/part.ts';
+import type { ProbeParts } from '../../../src/lxd/parse/part.ts';
 import { parseSnapChanges, withHolds } from '../../../src/lxd/parse/snap.ts';
 
-function parts(texts: Readonly<Record<string, unknown>>): Parts {
+function parts(texts: Readonly<Record<string, unknown>>): ProbeParts {
   const encode = (value: unknown) =>
     new TextEncoder().encode(typeof value === 'string' ? value : JSON.stringify(value));
   return new Map(Object.entries(texts).map(([name, value]) => [name, { code: 0, bytes: encode(value) }]));
@@ -62,7 +62,7 @@ describe('changes', () => {
     expect(unwrap(parts({ 'snapd-changes': answer, changes: TABLE })).map(({ id }) => id)).toEqual(['7']);
   });
 
-  function unwrap(given: Parts) {
+  function unwrap(given: ProbeParts) {
     const parsed = parseSnapChanges(given);
     if (!parsed.ok) throw new Error(parsed.error.text);
     return parsed.value;

@@ -16,7 +16,7 @@ import {
 } from 'discord.js';
 import type { ButtonInteraction, ChatInputCommandInteraction, Interaction } from 'discord.js';
 import { afterEach, describe, expect, test } from 'vitest';
-import { restOptions } from '../../../src/adapters/discord/api.ts';
+import { buildRestOptions } from '../../../src/adapters/discord/api.ts';
 import { asJson } from '../chat-wire.ts';
 import { startDiscordServer } from './server.ts';
 import type { DiscordServer, DiscordServerOptions } from './server.ts';
@@ -107,7 +107,7 @@ async function start(options: DiscordServerOptions = {}): Promise<{ server: Disc
   server.addChannel(OPS, 'ops');
   const client = new Client({
     intents: [GatewayIntentBits.Guilds],
-    rest: { ...restOptions({ api: server.apiUrl }), retries: 0 },
+    rest: { ...buildRestOptions({ api: server.apiUrl }), retries: 0 },
     allowedMentions: { parse: [] },
   });
   cleanup.push(() => client.destroy());
@@ -207,7 +207,7 @@ describe('discord.js', () => {
 
   test('a wrong token and an intent that was not granted are told apart', async () => {
     const { server } = await start();
-    const options = { rest: restOptions({ api: server.apiUrl }) };
+    const options = { rest: buildRestOptions({ api: server.apiUrl }) };
     const wrong = new Client({ ...options, intents: [] });
     await expect(wrong.login('wrong.test.token')).rejects.toThrow('An invalid token was provided');
     const greedy = new Client({ ...options, intents: [GatewayIntentBits.GuildMembers] });

@@ -2,7 +2,7 @@
 import { REST } from 'discord.js';
 import { WebSocket } from 'ws';
 import { afterEach, describe, expect, test } from 'vitest';
-import { restOptions } from '../../../src/adapters/discord/api.ts';
+import { buildRestOptions } from '../../../src/adapters/discord/api.ts';
 import { asId, asJson, asText, findJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { startDiscordServer } from './server.ts';
@@ -25,7 +25,7 @@ async function start(options: DiscordServerOptions = {}): Promise<{ server: Disc
   server.addChannel(OPS, 'ops');
   server.world.commands.set('global', [{ id: '1', type: 1, name: 'lxd', description: 'd', options: [] }]);
   const rest = new REST({
-    ...restOptions({ api: server.apiUrl }),
+    ...buildRestOptions({ api: server.apiUrl }),
     retries: 0,
     rejectOnRateLimit: () => true,
     globalRequestsPerSecond: 1000,

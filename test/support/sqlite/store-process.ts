@@ -12,9 +12,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import { openConnection } from '../../../src/adapters/sqlite/connection.ts';
-import { dataFiles } from '../../../src/adapters/sqlite/data-files.ts';
+import { getDataFiles } from '../../../src/adapters/sqlite/data-files.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { draft } from '../../../src/adapters/sqlite/runs.ts';
+import { insertDraftRun } from '../../../src/adapters/sqlite/runs.ts';
 import { requireClusterName, requireRunId } from '../../../src/domain/common/ids.ts';
 import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../../contract/store-fixtures.ts';
 
@@ -92,10 +92,10 @@ async function takeRuns(store: SqliteStore): Promise<never> {
 }
 
 function tear(): void {
-  const connection = openConnection({ files: dataFiles(dataDir), maxPageCount: null });
+  const connection = openConnection({ files: getDataFiles(dataDir), maxPageCount: null });
   if (!connection.ok) throw new Error(connection.error.text);
   connection.value.commit(() => {
-    draft(connection.value, aDraft());
+    insertDraftRun(connection.value, aDraft());
     process.kill(process.pid, 'SIGKILL');
   });
 }

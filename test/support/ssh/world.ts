@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SshSettings } from '../../../src/domain/observation/cluster.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import type { Target } from '../../../src/ports/transport.ts';
+import type { SshTarget } from '../../../src/ports/transport.ts';
 import { type TestKey, generateTestKey } from './keys.ts';
 
 export interface SshWorld {
@@ -15,7 +15,7 @@ export interface SshWorld {
   writeKnownHosts(text: string): void;
   /** A file in the directory, mode 0600. Returns its path. */
   writeFile(name: string, text: string): string;
-  target(at: TargetAt, ssh?: Partial<SshSettings>): Target;
+  target(at: TargetAt, ssh?: Partial<SshSettings>): SshTarget;
   remove(): void;
 }
 

@@ -1,10 +1,9 @@
-/** What many reasons are about, and nothing more. */
 import type { MemberName } from '../../common/ids.ts';
 
-export interface About {
+export interface WithMembers {
   readonly members: readonly MemberName[];
 }
 
-export interface Plain {
+export interface WithoutMembers {
   readonly members?: never;
 }

@@ -1,25 +1,28 @@
-/** Reasons against a recovery that lie in the state of the members. */
+/** Reasons for refusing a recovery because of the members' state. */
 import type { MemberName } from '../../common/ids.ts';
-import type { About, Plain } from './about.ts';
+import type { WithMembers, WithoutMembers } from './about.ts';
 
 export interface HealthRefusals {
-  'patch-unread': About;
-  'patch-there': About;
-  'tarball-there': About;
-  /** Whose failure no fatal line explains by the version. */
-  'not-behind': About;
-  'snapd-at-work': About;
-  'voters-unreached': Plain;
+  'patch-unread': WithMembers;
+  'patch-there': WithMembers;
+  'tarball-there': WithMembers;
+  /** Members whose newest fatal log line does not show version skew as the cause. */
+  'not-behind': WithMembers;
+  'snapd-at-work': WithMembers;
+  'voters-unreached': WithoutMembers;
   'voters-stopped': { readonly stopped: number; readonly voters: number };
-  /** Nobody waits: the live database could not be read. */
+  /**
+   * Cluster healing is on and cannot be turned off. If `waiting` is empty, the reason is that the live database could
+   * not be read.
+   */
   healing: { readonly thresholdS: number; readonly waiting: readonly MemberName[] };
   clocks: { readonly spreadMs: number; readonly limitMs: number };
-  /** So many times the size of the database must be free. */
-  'disk-low': About & { readonly factor: number };
-  'disk-unread': About;
-  'changes-unread': About;
-  'processes-unread': About;
-  'buckets-unread': Plain;
-  'heartbeat-unread': About;
-  'daemon-unclear': About;
+  /** `factor` is the required free space as a multiple of the database size. */
+  'disk-low': WithMembers & { readonly factor: number };
+  'disk-unread': WithMembers;
+  'changes-unread': WithMembers;
+  'processes-unread': WithMembers;
+  'buckets-unread': WithoutMembers;
+  'heartbeat-unread': WithMembers;
+  'daemon-unclear': WithMembers;
 }

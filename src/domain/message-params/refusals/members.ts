@@ -1,23 +1,23 @@
-/** Reasons against a recovery that lie in who the members are, and whether they could be read. */
-import type { MarkerFacts } from '../../observation/observation.ts';
-import type { About, Plain } from './about.ts';
+/** Reasons for refusing a recovery because of the members' identity or reachability. */
+import type { LockFacts } from '../../observation/observation.ts';
+import type { WithMembers, WithoutMembers } from './about.ts';
 
 export interface MemberRefusals {
-  'no-lxd': About;
-  'not-the-snap': About;
-  'no-cluster': About;
-  unread: About & { readonly why: 'host-key-changed' | 'auth-failed' | 'sudo-refused' | 'member-unreachable' };
-  'no-table': Plain;
-  /** The copy on disk lacks their rows, and the live database was not read. */
-  'no-row-in-copy': About;
-  'no-row': About;
-  /** Rows of members that are not configured. */
+  'no-lxd': WithMembers;
+  'not-the-snap': WithMembers;
+  'no-cluster': WithMembers;
+  unread: WithMembers & { readonly why: 'host-key-changed' | 'auth-failed' | 'sudo-refused' | 'member-unreachable' };
+  'no-table': WithoutMembers;
+  /** The dump on disk has no rows for these members, and the live database could not be read. */
+  'no-row-in-copy': WithMembers;
+  'no-row': WithMembers;
+  /** The nodes table has rows for members that are not in the configuration. */
   strangers: { readonly rows: number };
-  'rows-pending': About;
-  'tables-differ': Plain;
-  'somebody-else': About;
-  'same-host': Plain;
-  'certificates-differ': Plain;
-  held: About & { readonly markers: readonly Extract<MarkerFacts, { readonly kind: 'held' }>[] };
-  'no-marker': About;
+  'rows-pending': WithMembers;
+  'tables-differ': WithoutMembers;
+  'somebody-else': WithMembers;
+  'same-host': WithoutMembers;
+  'certificates-differ': WithoutMembers;
+  held: WithMembers & { readonly markers: readonly Extract<LockFacts, { readonly kind: 'held' }>[] };
+  'no-marker': WithMembers;
 }

@@ -1,39 +1,38 @@
-/** Reasons against bringing members to one build. */
 import type { ClusterName } from '../../common/ids.ts';
-import type { About, Plain } from './about.ts';
+import type { WithMembers, WithoutMembers } from './about.ts';
 
-/** Why what is asked for names no build. */
+/** Reasons why the requested target of a version change cannot be resolved to a build. */
 export interface TargetRefusals {
-  'no-revision-kept': Plain;
-  'no-version': Plain;
+  'no-revision-kept': WithoutMembers;
+  'no-version': WithoutMembers;
   'nobody-has': { readonly version: string };
-  'several-highest': Plain;
-  'nobody-measured': Plain;
+  'several-highest': WithoutMembers;
+  'nobody-measured': WithoutMembers;
   'nobody-keeps': { readonly extensions: number };
-  'no-build': Plain;
-  'several-binaries': Plain;
-  'several-revisions': Plain;
-  'no-patch-written': Plain;
+  'no-build': WithoutMembers;
+  'several-binaries': WithoutMembers;
+  'several-revisions': WithoutMembers;
+  'no-patch-written': WithoutMembers;
 }
 
-export interface MoveRefusals extends TargetRefusals {
-  'same-already': Plain;
-  /** Names out of the nodes table. */
+export interface VersionChangeRefusals extends TargetRefusals {
+  'same-already': WithoutMembers;
+  /** `rows` holds member names from the nodes table. */
   'rows-above': { readonly rows: readonly string[]; readonly extensions: number };
   'no-target-named': { readonly cluster: ClusterName };
-  'fix-unknown': Plain;
-  'rows-stuck': Plain;
-  'build-already': Plain;
-  'rows-only': Plain;
+  'fix-unknown': WithoutMembers;
+  'rows-stuck': WithoutMembers;
+  'build-already': WithoutMembers;
+  'rows-only': WithoutMembers;
   'not-lower': { readonly extensions: number };
-  /** For the architecture of these. */
-  'revision-unknown': About & { readonly version: string | null };
-  'start-first': About;
+  /** No revision is known for the architecture of these members. */
+  'revision-unknown': WithMembers & { readonly version: string | null };
+  'start-first': WithMembers;
   'target-schema-older': { readonly schema: number; readonly known: number };
   'target-local-schema-older': { readonly schema: number; readonly known: number };
-  'target-contradicts': Plain;
-  'tracks-unknown': About;
+  'target-contradicts': WithoutMembers;
+  'tracks-unknown': WithMembers;
   'tracks-crossed': { readonly tracks: readonly string[] };
-  'target-track-unknown': Plain;
+  'target-track-unknown': WithoutMembers;
   'track-no-lts': { readonly track: string };
 }

@@ -1,20 +1,20 @@
-/** Reasons for which a strategy is no choice now. */
+/** Reasons why a strategy does not apply to the cluster's current state. */
 import type { MemberName } from '../../common/ids.ts';
-import type { About, Plain } from './about.ts';
+import type { WithMembers, WithoutMembers } from './about.ts';
 
 export interface StrategyRefusals {
-  'target-not-taken': Plain;
-  'nobody-serves': Plain;
-  'live-unread': About;
-  'no-row-wrong': Plain;
-  'row-schemas-differ': About;
-  'nothing-to-patch': About;
+  'target-not-taken': WithoutMembers;
+  'nobody-serves': WithoutMembers;
+  'live-unread': WithMembers;
+  'no-row-wrong': WithoutMembers;
+  'row-schemas-differ': WithMembers;
+  'nothing-to-patch': WithMembers;
   'nothing-to-repair': { readonly stopped: readonly MemberName[] };
-  'live-instead': About;
-  'has-fix': Plain;
+  'live-instead': WithMembers;
+  'has-fix': WithoutMembers;
   'nobody-loops': { readonly waiting: readonly MemberName[] };
-  'one-file-not-enough': About;
-  'stop-ends-lxcfs': About;
-  'instances-uncounted': Plain;
-  'confirm-stop': About & { readonly instances: number };
+  'one-file-not-enough': WithMembers;
+  'stop-ends-lxcfs': WithMembers;
+  'instances-uncounted': WithoutMembers;
+  'confirm-stop': WithMembers & { readonly instances: number };
 }

@@ -1,10 +1,10 @@
-/** Reasons against undoing a run. */
+/** Reasons for refusing to roll back a run. */
 import type { MemberName } from '../../common/ids.ts';
-import type { Plain } from './about.ts';
+import type { WithoutMembers } from './about.ts';
 
-export interface UndoRefusals {
-  'no-run-named': Plain;
+export interface RollbackRefusals {
+  'no-run-named': WithoutMembers;
   'given-up': { readonly member: MemberName };
-  'undone-already': Plain;
-  'rows-above-undo': Plain;
+  'undone-already': WithoutMembers;
+  'rows-above-undo': WithoutMembers;
 }

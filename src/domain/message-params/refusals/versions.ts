@@ -1,25 +1,25 @@
-/** Reasons against a recovery that lie in what runs and what is recorded. */
-import type { ByHand } from '../by-hand.ts';
-import type { About, Plain } from './about.ts';
+/** Reasons for refusing a recovery because of the installed or recorded versions. */
+import type { ManualCommandParams } from '../by-hand.ts';
+import type { WithMembers, WithoutMembers } from './about.ts';
 
 export interface VersionRefusals {
-  'count-unmeasured': About;
-  'counts-disagree': About;
-  'count-bumped': About;
-  'lxd-debug': About;
-  /** Lowest first. */
+  'count-unmeasured': WithMembers;
+  'counts-disagree': WithMembers;
+  'count-bumped': WithMembers;
+  'lxd-debug': WithMembers;
+  /** `builds` is sorted oldest first. */
   'binaries-differ': {
-    readonly builds: readonly (About & { readonly version: string | null; readonly extensions: number | null })[];
+    readonly builds: readonly (WithMembers & { readonly version: string | null; readonly extensions: number | null })[];
   };
-  'rows-latent': About;
-  'wait-for-others': About & { readonly areOthersHigher: boolean };
-  'roll-forward': { readonly byHand: ByHand };
-  'another-runs': About;
+  'rows-latent': WithMembers;
+  'wait-for-others': WithMembers & { readonly areOthersHigher: boolean };
+  'roll-forward': { readonly byHand: ManualCommandParams };
+  'another-runs': WithMembers;
   'database-newer': { readonly schema: number; readonly known: number };
   'rows-contradict': { readonly schema: number };
-  'schema-unread': Plain;
+  'schema-unread': WithoutMembers;
   'track-unknown': { readonly version: string };
   'no-lts': { readonly version: string };
-  /** `isShared`: a release of its own track has that count too. */
+  /** `isShared`: a release on the cluster's own track has the same API extension count. */
   'another-track': { readonly extensions: number; readonly track: string; readonly isShared: boolean };
 }

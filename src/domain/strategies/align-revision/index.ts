@@ -1,17 +1,20 @@
-/** Bringing the members that differ to one build. */
-import { rollForwardByHand } from '../shared/by-hand.ts';
-import { movedTargets, requireMove } from '../shared/move.ts';
-import { moveEffects } from '../shared/move-effects.ts';
-import { moveStages } from '../shared/move-stages.ts';
+/**
+ * The `align-revision` strategy brings members with different LXD binaries to one build. It is refused if the nodes
+ * table would also need a patch file, which is the job of other strategies.
+ */
+import { buildManualRollForward } from '../shared/by-hand.ts';
+import { buildVersionChangeTargets, requireVersionChange } from '../shared/move.ts';
+import { buildVersionChangeEffects } from '../shared/move-effects.ts';
+import { buildVersionChangeStages } from '../shared/move-stages.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
+import { findAlignRevisionBlockers } from './preconditions.ts';
 
 export const alignRevision: StrategyRules = {
-  against,
-  mayBeChosen: () => true,
-  takesTarget: true,
-  stages: (view) => moveStages(view, requireMove(view)),
-  targets: (view) => movedTargets(view, requireMove(view)),
-  effects: (view) => moveEffects(view, requireMove(view)),
-  byHand: rollForwardByHand,
+  findBlockers: findAlignRevisionBlockers,
+  canAutoSelect: () => true,
+  acceptsTarget: true,
+  stages: (context) => buildVersionChangeStages(context, requireVersionChange(context)),
+  targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
+  effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
+  manualCommands: buildManualRollForward,
 };

@@ -1,28 +1,28 @@
-/** Different binaries are what it is there for; rows that would have to be corrected are another strategy's. */
+/** Preconditions of `align-revision`. */
 import { guardMembers } from '../shared/guard-members.ts';
-import { guardMove } from '../shared/guard-move.ts';
-import { guardCounts, guardLatent } from '../shared/guard-versions.ts';
-import { moveOf } from '../shared/move.ts';
-import { notNow, when, withoutRepeats, type Reason } from '../shared/reasons.ts';
-import type { PlannerView } from '../shared/view.ts';
+import { guardVersionChange } from '../shared/guard-move.ts';
+import { guardCounts, guardLatentSkew } from '../shared/guard-versions.ts';
+import { resolveVersionChange } from '../shared/move.ts';
+import { notApplicable, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
+import type { PlannerContext } from '../shared/view.ts';
 
-export function against(view: PlannerView): readonly Reason[] {
-  const { to } = view.input;
-  if (view.binary !== null) return [notNow({ of: 'same-already' })];
-  const answer = moveOf(view);
-  const common = [...guardMembers(view), ...guardLatent(view), ...guardCounts(view)];
-  if (answer.kind === 'unknown') {
+export function findAlignRevisionBlockers(context: PlannerContext): readonly Reason[] {
+  const { to } = context.input;
+  if (context.binary !== null) return [notApplicable({ of: 'same-already' })];
+  const result = resolveVersionChange(context);
+  const common = [...guardMembers(context), ...guardLatentSkew(context), ...guardCounts(context)];
+  if (result.kind === 'unknown') {
     const code = to === undefined || to === null ? 'mixed-binaries' : 'unknown-version';
-    return withoutRepeats([...common, { code, says: answer.reason }]);
+    return dedupeReasons([...common, { code, says: result.reason }]);
   }
-  const { move } = answer;
-  return withoutRepeats([
+  const { change } = result;
+  return dedupeReasons([
     ...common,
-    ...when(move.rowsNeed === 'patch' || move.rowsNeed === 'stuck', 'roll-forward', {
+    ...refuseIf(change.rowFix === 'patch' || change.rowFix === 'stuck', 'roll-forward', {
       of: 'rows-above',
-      rows: move.above.map(({ name }) => name),
-      extensions: move.target.extensions,
+      rows: change.rowsAhead.map(({ name }) => name),
+      extensions: change.target.extensions,
     }),
-    ...guardMove(view, move),
+    ...guardVersionChange(context, change),
   ]);
 }

@@ -1,17 +1,17 @@
-/** All are down already, and nothing is stopped. */
-import { namesOf } from '../../diagnosis/text.ts';
+/** All members are already down, and no service is stopped. */
+import { memberNames } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import { untouched, warningsOf } from '../shared/effects.ts';
-import { patchEffects } from '../shared/patch-effects.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { patchedMembers } from './stages.ts';
+import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
+import { buildPatchEffects } from '../shared/patch-effects.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { listMembersToPatch } from './stages.ts';
 
-export function effects(view: PlannerView): PlanEffects {
+export function buildPatchInPlaceEffects(context: PlannerContext): PlanEffects {
   return {
-    outage: { code: 'patched', down: namesOf(view.reached), on: namesOf(patchedMembers(view)) },
-    instances: untouched(view),
+    outage: { code: 'patched', down: memberNames(context.reached), on: memberNames(listMembersToPatch(context)) },
+    instances: buildUntouchedInstances(context),
     instancesStopped: 0,
-    ...patchEffects(view),
-    warnings: warningsOf(view),
+    ...buildPatchEffects(context),
+    warnings: buildCommonWarnings(context),
   };
 }

@@ -1,23 +1,23 @@
-/** Members that crash-loop read a patch file by themselves; where somebody serves or is stopped there is another way. */
-import { namesOf } from '../../diagnosis/text.ts';
-import { guardSelfHealing, reasonsAgainstPatch } from '../shared/guard-patch.ts';
-import { whereTrue, when, type Reason } from '../shared/reasons.ts';
-import { inPhase, type PlannerView } from '../shared/view.ts';
+/** Preconditions of `patch-in-place`. */
+import { memberNames } from '../../diagnosis/text.ts';
+import { guardSelfHealing, findPatchBlockers } from '../shared/guard-patch.ts';
+import { refuseMembersIf, refuseIf, type Reason } from '../shared/reasons.ts';
+import { inPhase, type PlannerContext } from '../shared/view.ts';
 
-export function against(view: PlannerView): readonly Reason[] {
-  return reasonsAgainstPatch(view, guardPhases);
+export function findPatchInPlaceBlockers(context: PlannerContext): readonly Reason[] {
+  return findPatchBlockers(context, guardPhases);
 }
 
-function guardPhases(view: PlannerView): readonly Reason[] {
+function guardPhases(context: PlannerContext): readonly Reason[] {
   return [
-    ...guardServing(view),
-    ...guardSelfHealing(view),
-    ...when(inPhase(view, 'crash-looping').length === 0, 'nobody-crash-loops', {
+    ...guardNoneOnline(context),
+    ...guardSelfHealing(context),
+    ...refuseIf(inPhase(context, 'crash-looping').length === 0, 'nobody-crash-loops', {
       of: 'nobody-loops',
-      waiting: namesOf(inPhase(view, 'waiting')),
+      waiting: memberNames(inPhase(context, 'waiting')),
     }),
-    ...whereTrue(
-      inPhase(view, 'crash-looping').length === 0 ? [] : inPhase(view, 'stopped'),
+    ...refuseMembersIf(
+      inPhase(context, 'crash-looping').length === 0 ? [] : inPhase(context, 'stopped'),
       () => true,
       'stop-unsafe',
       (members) => ({ of: 'one-file-not-enough', members }),
@@ -25,9 +25,9 @@ function guardPhases(view: PlannerView): readonly Reason[] {
   ];
 }
 
-function guardServing(view: PlannerView): readonly Reason[] {
-  return whereTrue(
-    inPhase(view, 'serving'),
+function guardNoneOnline(context: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    inPhase(context, 'serving'),
     () => true,
     'somebody-serves',
     (members) => ({ of: 'live-instead', members }),

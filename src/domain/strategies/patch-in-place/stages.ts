@@ -1,36 +1,36 @@
-/**
- * The patch goes on every crash-looping member. LXD deletes the file before it commits, and members without one exit on the version
- * check in the same second, so a single file is often lost together with the quorum. After the first commit the other copies match no row.
- */
+/** Stages of `patch-in-place`. */
 import {
-  awaitConsumed,
-  awaitReady,
-  backUp,
-  READY_S,
-  removePatch,
-  runOf,
-  writePatch,
+  buildAwaitConsumedStage,
+  buildAwaitReadyStage,
+  buildBackupStage,
+  READY_TIMEOUT_S,
+  buildRemovePatchStage,
+  getPlanRunId,
+  buildWritePatchStage,
   type StageDraft,
 } from '../shared/drafts.ts';
-import { withHealing } from '../shared/healing.ts';
-import { requirePatch } from '../shared/patch.ts';
-import { approvedMembers, inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
+import { withHealingDisabled } from '../shared/healing.ts';
+import { requirePatchParams } from '../shared/patch.ts';
+import { listApprovedMembers, inPhase, type PlannerContext, type ReachedMember } from '../shared/view.ts';
 
-export function stages(view: PlannerView): readonly StageDraft[] {
-  const run = runOf(view);
-  const patch = requirePatch(view, 300);
-  const patched = patchedMembers(view);
-  return withHealing(view, [
-    backUp(view, run, false),
-    writePatch(patched, run, patch),
-    awaitConsumed(patched),
-    awaitReady(view.reached, READY_S),
-    removePatch(view, run),
+export function buildPatchInPlaceStages(context: PlannerContext): readonly StageDraft[] {
+  const run = getPlanRunId(context);
+  const patch = requirePatchParams(context, 300);
+  const patched = listMembersToPatch(context);
+  return withHealingDisabled(context, [
+    buildBackupStage(context, run, false),
+    buildWritePatchStage(patched, run, patch),
+    buildAwaitConsumedStage(patched),
+    buildAwaitReadyStage(context.reached, READY_TIMEOUT_S),
+    buildRemovePatchStage(context, run),
   ]);
 }
 
-/** A crash-looping member can look like a waiting one in a single probe, so the approved members stay while one of them still loops. */
-export function patchedMembers(view: PlannerView): readonly ReachedMember[] {
-  const [approved = []] = approvedMembers(view, 'write-patch');
-  return approved.some(({ phase }) => phase === 'crash-looping') ? approved : inPhase(view, 'crash-looping');
+/**
+ * Lists the members that get the patch file. In a single probe a crash-looping member can appear to be waiting, so the
+ * approved list is kept as long as one of its members is still crash-looping.
+ */
+export function listMembersToPatch(context: PlannerContext): readonly ReachedMember[] {
+  const [approved = []] = listApprovedMembers(context, 'write-patch');
+  return approved.some(({ phase }) => phase === 'crash-looping') ? approved : inPhase(context, 'crash-looping');
 }

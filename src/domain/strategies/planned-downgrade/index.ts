@@ -1,14 +1,14 @@
-/** Taking the whole cluster lower, to the version that was named. */
-import { movedTargets, requireMove } from '../shared/move.ts';
-import { moveEffects } from '../shared/move-effects.ts';
-import { moveStages } from '../shared/move-stages.ts';
+/** The `planned-downgrade` strategy downgrades the whole cluster to a version that the operator specifies. */
+import { buildVersionChangeTargets, requireVersionChange } from '../shared/move.ts';
+import { buildVersionChangeEffects } from '../shared/move-effects.ts';
+import { buildVersionChangeStages } from '../shared/move-stages.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
+import { findPlannedDowngradeBlockers } from './preconditions.ts';
 
 export const plannedDowngrade: StrategyRules = {
-  against,
-  takesTarget: true,
-  stages: (view) => moveStages(view, requireMove(view), { hold: true }),
-  targets: (view) => movedTargets(view, requireMove(view)),
-  effects: (view) => moveEffects(view, requireMove(view)),
+  findBlockers: findPlannedDowngradeBlockers,
+  acceptsTarget: true,
+  stages: (context) => buildVersionChangeStages(context, requireVersionChange(context), { hold: true }),
+  targets: (context) => buildVersionChangeTargets(context, requireVersionChange(context)),
+  effects: (context) => buildVersionChangeEffects(context, requireVersionChange(context)),
 };

@@ -1,14 +1,16 @@
-/** Taking a file away that nobody has read changes nothing. */
+/** Removing an unconsumed patch file has no impact on the cluster. */
 import type { PlanEffects } from '../../plan/effects.ts';
-import { moveEffects } from '../shared/move-effects.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { isOnlyFiles, requireUndoMove } from './undo.ts';
+import { buildVersionChangeEffects } from '../shared/move-effects.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { isFileRemovalOnly, requireRollbackChange } from './undo.ts';
 
-export function effects(view: PlannerView): PlanEffects {
-  return isOnlyFiles(view) ? removeEffects() : moveEffects(view, requireUndoMove(view));
+export function buildRollbackEffects(context: PlannerContext): PlanEffects {
+  return isFileRemovalOnly(context)
+    ? buildFileRemovalEffects()
+    : buildVersionChangeEffects(context, requireRollbackChange(context));
 }
 
-function removeEffects(): PlanEffects {
+function buildFileRemovalEffects(): PlanEffects {
   return {
     outage: { code: 'none' },
     instances: { code: 'none' },

@@ -1,12 +1,15 @@
-/** Leftover patch files are removed. If the patch was applied, all members then go forward together. */
-import { removePatch, type StageDraft } from '../shared/drafts.ts';
-import { moveStages } from '../shared/move-stages.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { isOnlyFiles, requireUndoMove, unconsumed } from './undo.ts';
+/** Stages of `rollback`. */
+import { buildRemovePatchStage, type StageDraft } from '../shared/drafts.ts';
+import { buildVersionChangeStages } from '../shared/move-stages.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { isFileRemovalOnly, requireRollbackChange, listUnconsumedPatchMembers } from './undo.ts';
 
-export function stages(view: PlannerView): readonly StageDraft[] {
-  const undo = view.input.undo ?? null;
-  // Its absence is asserted on every member.
-  const removal = undo !== null && unconsumed(view).length > 0 ? [removePatch(view, undo.run)] : [];
-  return isOnlyFiles(view) ? removal : [...removal, ...moveStages(view, requireUndoMove(view))];
+export function buildRollbackStages(context: PlannerContext): readonly StageDraft[] {
+  const undo = context.input.undo ?? null;
+  // The removal step runs on every member, to assert that no patch file remains.
+  const removal =
+    undo !== null && listUnconsumedPatchMembers(context).length > 0 ? [buildRemovePatchStage(context, undo.run)] : [];
+  return isFileRemovalOnly(context)
+    ? removal
+    : [...removal, ...buildVersionChangeStages(context, requireRollbackChange(context))];
 }

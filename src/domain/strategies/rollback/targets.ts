@@ -1,9 +1,11 @@
-/** Nothing but the file is held against the end when only the file goes. */
-import { atSchema, type PlannedTargets } from '../shared/targets.ts';
-import { movedTargets } from '../shared/move.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { isOnlyFiles, requireUndoMove } from './undo.ts';
+/** If the rollback only removes the patch file, verify only that the file is gone. */
+import { withCurrentSchema, type PlannedTargets } from '../shared/targets.ts';
+import { buildVersionChangeTargets } from '../shared/move.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { isFileRemovalOnly, requireRollbackChange } from './undo.ts';
 
-export function targets(view: PlannerView): PlannedTargets {
-  return isOnlyFiles(view) ? atSchema(view, []) : movedTargets(view, requireUndoMove(view));
+export function buildRollbackTargets(context: PlannerContext): PlannedTargets {
+  return isFileRemovalOnly(context)
+    ? withCurrentSchema(context, [])
+    : buildVersionChangeTargets(context, requireRollbackChange(context));
 }

@@ -1,69 +1,72 @@
 /**
- * What the stages of strategies are made of. Steps of a stage run side by side, stages one after the other. Owns the waits that several
- * strategies share; the texts that a member runs are made elsewhere from these values.
+ * Stage builders and timeouts that several strategies share. Stages run in sequence, and the steps within a stage run
+ * in parallel. The scripts for the members are compiled elsewhere from these values.
  */
 import { requireRunId, type RunId } from '../../common/ids.ts';
-import type { PatchParams, StepCall } from '../../plan/step.ts';
-import type { PlannerView, ReachedMember } from './view.ts';
+import type { PatchParams, StepParams } from '../../plan/step.ts';
+import type { PlannerContext, ReachedMember } from './view.ts';
 
 export interface StageDraft {
   readonly members: readonly ReachedMember[];
-  readonly callFor: (member: ReachedMember) => StepCall;
+  readonly paramsFor: (member: ReachedMember) => StepParams;
   readonly after?: 'verify';
 }
 
-/** Stands in a plan that is only shown. */
-const UNNAMED_RUN = requireRunId('r000000');
+/** Placeholder run ID for a dry-run plan. */
+const DRY_RUN_ID = requireRunId('r000000');
 
-/** Waits in s. A crash loop turns every few seconds. */
-const CONSUME_S = 60;
-export const READY_S = 90;
-export const READY_AFTER_START_S = 150;
-/** Life of a statement that is sent at once: shorter than its step, so that nothing of it is left when somebody looks. */
-export const SQL_LIFE_S = 30;
+/** Timeouts in seconds. A crash-looping daemon restarts every few seconds. */
+const CONSUME_TIMEOUT_S = 60;
+export const READY_TIMEOUT_S = 90;
+export const READY_AFTER_START_TIMEOUT_S = 150;
+/**
+ * TTL of an SQL statement that is executed immediately, in seconds. It is shorter than the step's timeout, so the
+ * statement has expired by the time its postcondition is checked.
+ */
+export const SQL_TTL_S = 30;
 
-export function runOf({ input }: PlannerView): RunId {
-  return input.run ?? UNNAMED_RUN;
+export function getPlanRunId({ input }: PlannerContext): RunId {
+  return input.run ?? DRY_RUN_ID;
 }
 
-export function backUp(view: PlannerView, run: RunId, consistent: boolean): StageDraft {
+export function buildBackupStage(context: PlannerContext, run: RunId, consistent: boolean): StageDraft {
   return {
-    members: view.reached,
-    callFor: () => ({ kind: 'back-up', run, consistent }),
+    members: context.reached,
+    paramsFor: () => ({ kind: 'back-up', run, consistent }),
   };
 }
 
-export function liveSql(writer: ReachedMember, run: RunId, statements: readonly PatchParams[]): StageDraft {
+export function buildLiveSqlStage(writer: ReachedMember, run: RunId, statements: readonly PatchParams[]): StageDraft {
   return {
     members: [writer],
-    callFor: () => ({ kind: 'run-sql', run, statements }),
+    paramsFor: () => ({ kind: 'run-sql', run, statements }),
   };
 }
 
-export function writePatch(members: readonly ReachedMember[], run: RunId, patch: PatchParams): StageDraft {
+export function buildWritePatchStage(members: readonly ReachedMember[], run: RunId, patch: PatchParams): StageDraft {
   return {
     members,
-    callFor: () => ({ kind: 'write-patch', run, patch }),
+    paramsFor: () => ({ kind: 'write-patch', run, patch }),
   };
 }
 
-export function awaitConsumed(members: readonly ReachedMember[], waitS = CONSUME_S): StageDraft {
+export function buildAwaitConsumedStage(members: readonly ReachedMember[], waitS = CONSUME_TIMEOUT_S): StageDraft {
   return {
     members,
-    callFor: () => ({ kind: 'await-patch-consumed', waitS }),
+    paramsFor: () => ({ kind: 'await-patch-consumed', waitS }),
   };
 }
 
-export function awaitReady(members: readonly ReachedMember[], waitS: number): StageDraft {
+export function buildAwaitReadyStage(members: readonly ReachedMember[], waitS: number): StageDraft {
   return {
     members,
-    callFor: () => ({ kind: 'await-ready', waitS }),
+    paramsFor: () => ({ kind: 'await-ready', waitS }),
   };
 }
 
-export function removePatch(view: PlannerView, run: RunId): StageDraft {
+export function buildRemovePatchStage(context: PlannerContext, run: RunId): StageDraft {
   return {
-    members: view.reached,
-    callFor: () => ({ kind: 'remove-patch', run }),
+    members: context.reached,
+    paramsFor: () => ({ kind: 'remove-patch', run }),
   };
 }

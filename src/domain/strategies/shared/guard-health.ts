@@ -1,32 +1,36 @@
 /**
- * Guards about the state of the members: nothing of an earlier attempt lies about, nobody else is changing LXD, the crash loop
- * has the one cause that a patch cures, the database can get a quorum, and there is room for a backup.
+ * Guards on member health: no files remain from an earlier attempt, no other snapd change is in progress, any crash
+ * loop is caused by version skew, the database can reach a quorum, there is disk space for a backup, and no finding
+ * blocks the change.
  */
-import { isSkewFailure, newestFatal } from '../../diagnosis/log.ts';
+import { isSkewFailure, findNewestFatal } from '../../diagnosis/log.ts';
 import type { SnapChange } from '../../observation/observation.ts';
 import { guardHealing } from './healing.ts';
-import { whereTrue, when, type Reason } from './reasons.ts';
-import { inPhase, type PlannerView } from './view.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import { inPhase, type PlannerContext } from './view.ts';
 
-/** Members' clocks may differ by this, in ms: the statement's deadline and LXD's heartbeats rest on them. */
+/**
+ * Maximum clock difference between members, in ms. The SQL statement's expiry and LXD's heartbeats depend on the
+ * clocks.
+ */
 const MAX_CLOCK_SPREAD_MS = 5_000;
-/** Free space wanted, in sizes of the database directory. */
+/** Required free disk space, as a multiple of the size of the database directory. */
 const DISK_FACTOR = 3;
-/** One in `Wait` is done and waits for a reboot. */
+/** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
 const SETTLED = new Set(['Done', 'Error', 'Hold', 'Undone', 'Wait']);
 
-export function guardHealth(view: PlannerView): readonly Reason[] {
+export function guardHealth(context: PlannerContext): readonly Reason[] {
   return [
-    ...guardLeftovers(view),
-    ...guardCrashCause(view),
-    ...guardChanges(view),
-    ...guardQuorum(view),
-    ...guardHealing(view),
-    ...guardClocks(view),
-    ...guardDisk(view),
-    ...guardUnread(view),
-    ...whereTrue(
-      view.reached,
+    ...guardLeftovers(context),
+    ...guardCrashCause(context),
+    ...guardChanges(context),
+    ...guardQuorum(context),
+    ...guardHealing(context),
+    ...guardClocks(context),
+    ...guardDisk(context),
+    ...guardUnread(context),
+    ...refuseMembersIf(
+      context.reached,
       ({ phase }) => phase === 'unknown',
       'probe-incomplete',
       (members) => ({ of: 'daemon-unclear', members }),
@@ -34,17 +38,20 @@ export function guardHealth(view: PlannerView): readonly Reason[] {
   ];
 }
 
-/** A list that could not be read is not an empty one. */
-function guardUnread(view: PlannerView): readonly Reason[] {
-  const snaps = view.reached.filter(({ facts }) => facts.install === 'snap');
+/**
+ * Refuses if the snapd changes or the instances could not be read, because an unreadable list must not be treated as
+ * empty.
+ */
+function guardUnread(context: PlannerContext): readonly Reason[] {
+  const snaps = context.reached.filter(({ facts }) => facts.install === 'snap');
   return [
-    ...whereTrue(
+    ...refuseMembersIf(
       snaps,
       ({ facts }) => facts.changes === null,
       'probe-incomplete',
       (members) => ({ of: 'changes-unread', members }),
     ),
-    ...whereTrue(
+    ...refuseMembersIf(
       snaps,
       ({ facts }) => facts.instances === null,
       'probe-incomplete',
@@ -53,22 +60,22 @@ function guardUnread(view: PlannerView): readonly Reason[] {
   ];
 }
 
-export function guardLeftovers(view: PlannerView): readonly Reason[] {
+export function guardLeftovers(context: PlannerContext): readonly Reason[] {
   return [
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.leftovers === null,
       'probe-incomplete',
       (members) => ({ of: 'patch-unread', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.leftovers !== null && (facts.leftovers.patchGlobal !== null || facts.leftovers.patchLocal),
       'patch-left-over',
       (members) => ({ of: 'patch-there', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.leftovers?.recoveryTarball ?? false,
       'recovery-tarball',
       (members) => ({ of: 'tarball-there', members }),
@@ -76,21 +83,27 @@ export function guardLeftovers(view: PlannerView): readonly Reason[] {
   ];
 }
 
-/** Any other cause than the version check would outlive the patch, and the restart after it would do harm. */
-function guardCrashCause(view: PlannerView): readonly Reason[] {
-  return whereTrue(
-    inPhase(view, 'crash-looping'),
-    ({ facts }) => !isSkewFailure(newestFatal(facts)),
+/**
+ * Refuses if a crash loop is not caused by LXD's version check. Any other cause would persist after the patch, and the
+ * subsequent restart would do harm.
+ */
+function guardCrashCause(context: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    inPhase(context, 'crash-looping'),
+    ({ facts }) => !isSkewFailure(findNewestFatal(facts)),
     'crash-loop-other-cause',
     (members) => ({ of: 'not-behind', members }),
   );
 }
 
-/** A refresh that hangs because LXD doesn't come up is the symptom, not an obstacle. */
-function guardChanges(view: PlannerView): readonly Reason[] {
-  const blocked = view.input.diagnosis.findings.find(({ kind }) => kind === 'refresh-blocked-by-lxd')?.members ?? [];
-  return whereTrue(
-    view.reached,
+/**
+ * Refuses while a snapd change is in progress. A refresh that hangs because LXD does not start is a symptom of the
+ * problem and does not block the plan.
+ */
+function guardChanges(context: PlannerContext): readonly Reason[] {
+  const blocked = context.input.diagnosis.findings.find(({ kind }) => kind === 'refresh-blocked-by-lxd')?.members ?? [];
+  return refuseMembersIf(
+    context.reached,
     ({ member, facts }) => !blocked.includes(member) && (facts.changes ?? []).some(isUnsettled),
     'refresh-in-progress',
     (members) => ({ of: 'snapd-at-work', members }),
@@ -101,43 +114,49 @@ function isUnsettled(change: SnapChange): boolean {
   return !SETTLED.has(change.status);
 }
 
-/** A statement needs a leader: a majority of the voters whose LXD runs, or will be started by the plan. */
-function guardQuorum(view: PlannerView): readonly Reason[] {
-  const raft = view.reached.find(({ facts }) => facts.raft !== null && facts.raft.length > 0)?.facts.raft ?? null;
+/** SQL needs a database leader, so LXD must be running, or be started by the plan, on a majority of the voters. */
+function guardQuorum(context: PlannerContext): readonly Reason[] {
+  const raft = context.reached.find(({ facts }) => facts.raft !== null && facts.raft.length > 0)?.facts.raft ?? null;
   const voters = raft === null ? null : raft.filter(({ role }) => role === 'voter').map(({ address }) => address);
-  const able = view.reached.filter(({ facts }) => voters === null || voters.includes(facts.clusterAddress ?? ''));
-  const needed = Math.floor((voters?.length ?? view.members.length) / 2) + 1;
-  if (able.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
-  const down = able.filter(({ phase }) => phase === 'stopped').length;
-  const nothingToPatch = view.stale.length === 0;
-  return when(nothingToPatch && down < view.reached.length && able.length - down < needed, 'quorum-lost', {
-    of: 'voters-stopped',
-    stopped: down,
-    voters: able.length,
-  });
+  const reachableVoters = context.reached.filter(
+    ({ facts }) => voters === null || voters.includes(facts.clusterAddress ?? ''),
+  );
+  const needed = Math.floor((voters?.length ?? context.members.length) / 2) + 1;
+  if (reachableVoters.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
+  const down = reachableVoters.filter(({ phase }) => phase === 'stopped').length;
+  const nothingToPatch = context.stale.length === 0;
+  return refuseIf(
+    nothingToPatch && down < context.reached.length && reachableVoters.length - down < needed,
+    'quorum-lost',
+    {
+      of: 'voters-stopped',
+      stopped: down,
+      voters: reachableVoters.length,
+    },
+  );
 }
 
-function guardClocks(view: PlannerView): readonly Reason[] {
-  const offsets = view.reached.map(({ facts }) => facts.clockOffsetMs).filter((offset) => offset !== null);
-  // Of none it is minus infinity.
+function guardClocks(context: PlannerContext): readonly Reason[] {
+  const offsets = context.reached.map(({ facts }) => facts.clockOffsetMs).filter((offset) => offset !== null);
+  // With no offsets the spread is -Infinity, which passes the check.
   const spread = Math.max(...offsets) - Math.min(...offsets);
-  return when(spread > MAX_CLOCK_SPREAD_MS, 'clock-skew', {
+  return refuseIf(spread > MAX_CLOCK_SPREAD_MS, 'clock-skew', {
     of: 'clocks',
     spreadMs: spread,
     limitMs: MAX_CLOCK_SPREAD_MS,
   });
 }
 
-function guardDisk(view: PlannerView): readonly Reason[] {
+function guardDisk(context: PlannerContext): readonly Reason[] {
   return [
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.disk !== null && facts.disk.freeBytes <= DISK_FACTOR * facts.disk.databaseBytes,
       'disk-low',
       (members) => ({ of: 'disk-low', members, factor: DISK_FACTOR }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.disk === null,
       'probe-incomplete',
       (members) => ({ of: 'disk-unread', members }),

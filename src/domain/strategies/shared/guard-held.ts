@@ -1,20 +1,20 @@
-/** Nothing is drafted on a cluster that another installation of Lockstep repairs: before its deadline its marker is a refusal. */
-import { foreignMarker } from '../../diagnosis/held.ts';
-import type { ByHand } from '../../message-params/by-hand.ts';
-import { whereTrue, type Reason } from './reasons.ts';
-import type { PlannerView } from './view.ts';
+/** Refuses to plan while another Lockstep installation holds an unexpired lock on the cluster. */
+import { findForeignLock } from '../../diagnosis/held.ts';
+import type { ManualCommandParams } from '../../message-params/by-hand.ts';
+import { refuseMembersIf, type Reason } from './reasons.ts';
+import type { PlannerContext } from './view.ts';
 
-export function guardHeld(view: PlannerView): readonly Reason[] {
-  const markers = foreignMarkers(view);
+export function guardForeignLocks(context: PlannerContext): readonly Reason[] {
+  const locks = listForeignLocks(context);
   return [
-    ...whereTrue(
-      view.reached,
-      ({ facts }) => foreignMarker(facts.marker) !== null,
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => findForeignLock(facts.marker) !== null,
       'held-elsewhere',
-      (members) => ({ of: 'held', members, markers }),
+      (members) => ({ of: 'held', members, markers: locks }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.marker?.kind === 'unreadable',
       'marker-unreadable',
       (members) => ({ of: 'no-marker', members }),
@@ -22,15 +22,15 @@ export function guardHeld(view: PlannerView): readonly Reason[] {
   ];
 }
 
-export function heldByHand(view: PlannerView): ByHand | null {
-  const markers = foreignMarkers(view);
-  const [first] = markers;
+export function buildManualUnlock(context: PlannerContext): ManualCommandParams | null {
+  const locks = listForeignLocks(context);
+  const [first] = locks;
   if (first === undefined) return null;
   const { installation, run } = first;
-  const until = Math.max(...markers.map((one) => one.until));
-  return { of: 'end-other-run', installation, run, until, cluster: view.input.cluster.name };
+  const until = Math.max(...locks.map((one) => one.until));
+  return { of: 'end-other-run', installation, run, until, cluster: context.input.cluster.name };
 }
 
-function foreignMarkers(view: PlannerView): readonly NonNullable<ReturnType<typeof foreignMarker>>[] {
-  return view.reached.flatMap(({ facts }) => foreignMarker(facts.marker) ?? []);
+function listForeignLocks(context: PlannerContext): readonly NonNullable<ReturnType<typeof findForeignLock>>[] {
+  return context.reached.flatMap(({ facts }) => findForeignLock(facts.marker) ?? []);
 }

@@ -1,89 +1,94 @@
 /**
- * Guards about who the members are: all of them answered, each is the one that is meant, and configuration, `nodes` and
- * `raft_nodes` speak of the same cluster. A patch by row id on the wrong cluster is the worst that Lockstep could do.
+ * Guards on cluster membership: no other Lockstep installation holds an unexpired lock, every member responded, each
+ * host is the member that it is configured as, and the configuration, `nodes` and `raft_nodes` describe the same
+ * cluster. Patching rows by ID on the wrong cluster is the worst mistake that Lockstep could make.
  */
 import type { NodeRow } from '../../observation/observation.ts';
-import { guardHeld } from './guard-held.ts';
-import { whereTrue, when, type Reason } from './reasons.ts';
-import type { PlannerView, ReachedMember } from './view.ts';
+import { guardForeignLocks } from './guard-held.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import type { PlannerContext, ReachedMember } from './view.ts';
 
-export function guardMembers(view: PlannerView): readonly Reason[] {
+export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
-    ...guardHeld(view),
-    ...guardReach(view),
-    ...whereTrue(
-      view.reached,
+    ...guardForeignLocks(context),
+    ...guardReach(context),
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.install === 'absent',
       'lxd-missing',
       (members) => ({ of: 'no-lxd', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.install === 'not-a-snap',
       'not-a-snap',
       (members) => ({ of: 'not-the-snap', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.clustered === false,
       'not-clustered',
       (members) => ({ of: 'no-cluster', members }),
     ),
-    ...guardRows(view),
-    ...guardRaft(view),
-    ...guardAddresses(view),
-    ...guardCertificates(view),
+    ...guardRows(context),
+    ...guardRaft(context),
+    ...guardAddresses(context),
+    ...guardCertificates(context),
   ];
 }
 
-/** What diagnosis found to be in the way, each with the code of its own; the rest did not answer, or with nothing that can be read. */
-const KNOWN = ['host-key-changed', 'auth-failed', 'sudo-refused'] as const;
-type InTheWay = (typeof KNOWN)[number] | 'member-unreachable';
+/**
+ * Access failures that have their own refusal code. Any other member without a usable response is reported as
+ * unreachable.
+ */
+const ACCESS_FAILURES = ['host-key-changed', 'auth-failed', 'sudo-refused'] as const;
+type AccessFailure = (typeof ACCESS_FAILURES)[number] | 'member-unreachable';
 
-function guardReach(view: PlannerView): readonly Reason[] {
-  const unread = view.members.filter(({ facts }) => facts === null);
-  const wayOf = (name: string): InTheWay =>
-    KNOWN.find((kind) =>
-      view.input.diagnosis.findings.some(
+function guardReach(context: PlannerContext): readonly Reason[] {
+  const unread = context.members.filter(({ facts }) => facts === null);
+  const getAccessFailure = (name: string): AccessFailure =>
+    ACCESS_FAILURES.find((kind) =>
+      context.input.diagnosis.findings.some(
         (finding) => finding.kind === kind && finding.members.some((one) => one === name),
       ),
     ) ?? 'member-unreachable';
-  return ([...KNOWN, 'member-unreachable'] as const).flatMap((code) =>
-    whereTrue(
+  return ([...ACCESS_FAILURES, 'member-unreachable'] as const).flatMap((code) =>
+    refuseMembersIf(
       unread,
-      ({ member }) => wayOf(member) === code,
+      ({ member }) => getAccessFailure(member) === code,
       code,
       (members) => ({ of: 'unread', members, why: code }),
     ),
   );
 }
 
-function guardRows(view: PlannerView): readonly Reason[] {
-  const rows = view.rows?.rows ?? null;
+function guardRows(context: PlannerContext): readonly Reason[] {
+  const rows = context.rows?.rows ?? null;
   if (rows === null) {
     return [{ code: 'probe-incomplete', says: { of: 'no-table' } }];
   }
-  const strangers = rows.filter(({ name }) => !view.members.some(({ member }) => member === name));
-  const missing = view.members.filter(({ member }) => !rows.some(({ name }) => name === member));
-  // A serving member has the table itself: what an older copy lacks proves nothing while that answer can still come.
-  const outdated = view.rows?.source !== 'live' && view.reached.some(({ phase }) => phase === 'serving');
+  const unconfiguredRows = rows.filter(({ name }) => !context.members.some(({ member }) => member === name));
+  const missing = context.members.filter(({ member }) => !rows.some(({ name }) => name === member));
+  // An online member has the live table, so a row that is missing from an older copy proves nothing until the live
+  // table has been read.
+  const outdated = context.rows?.source !== 'live' && context.reached.some(({ phase }) => phase === 'serving');
   return [
-    ...whereTrue(
+    ...refuseMembersIf(
       missing,
       () => outdated,
       'probe-incomplete',
       (members) => ({ of: 'no-row-in-copy', members }),
     ),
-    ...whereTrue(
+    ...refuseMembersIf(
       missing,
       () => !outdated,
       'own-row-missing',
       (members) => ({ of: 'no-row', members }),
     ),
-    ...when(strangers.length > 0, 'inventory-mismatch', { of: 'strangers', rows: strangers.length }),
-    ...whereTrue(
+    ...refuseIf(unconfiguredRows.length > 0, 'inventory-mismatch', { of: 'strangers', rows: unconfiguredRows.length }),
+    ...refuseMembersIf(
       rows
-        .map((row) => ({ ...row, member: view.members.find(({ member }) => member === row.name)?.member }))
+        .map((row) => ({ ...row, member: context.members.find(({ member }) => member === row.name)?.member }))
         .flatMap(({ member, state }) => (member === undefined ? [] : [{ member, state }])),
       ({ state }) => state === 'pending' || state === 'unknown',
       'member-pending',
@@ -92,46 +97,49 @@ function guardRows(view: PlannerView): readonly Reason[] {
   ];
 }
 
-/** Compared by address: older databases hold no names in `raft_nodes`. */
-function guardRaft(view: PlannerView): readonly Reason[] {
-  const rows = view.rows?.rows ?? [];
-  const known = addressesOf(rows);
-  const wrong = view.reached.some(({ facts }) => {
+/** Compares `raft_nodes` with `nodes` by address, because older databases store no names in `raft_nodes`. */
+function guardRaft(context: PlannerContext): readonly Reason[] {
+  const rows = context.rows?.rows ?? [];
+  const nodeAddresses = listSortedAddresses(rows);
+  const wrong = context.reached.some(({ facts }) => {
     if (facts.raft === null || facts.raft.length === 0 || rows.length === 0) return false;
-    const raft = addressesOf(facts.raft);
-    return raft.length !== known.length || raft.some((address, index) => address !== known[index]);
+    const raft = listSortedAddresses(facts.raft);
+    return raft.length !== nodeAddresses.length || raft.some((address, index) => address !== nodeAddresses[index]);
   });
-  return when(wrong, 'inventory-mismatch', { of: 'tables-differ' });
+  return refuseIf(wrong, 'inventory-mismatch', { of: 'tables-differ' });
 }
 
-/** A host must be the member that configuration says it is, and no host may stand twice. */
-function guardAddresses(view: PlannerView): readonly Reason[] {
-  const rows = view.rows?.rows ?? [];
-  const addresses = view.reached.map(({ facts }) => facts.clusterAddress).filter((address) => address !== null);
+/** Each host must be the member that the configuration says it is, and no host may be listed twice. */
+function guardAddresses(context: PlannerContext): readonly Reason[] {
+  const rows = context.rows?.rows ?? [];
+  const addresses = context.reached.map(({ facts }) => facts.clusterAddress).filter((address) => address !== null);
   return [
-    ...whereTrue(
-      view.reached,
-      (member) => isSomebodyElse(member, rows),
+    ...refuseMembersIf(
+      context.reached,
+      (member) => isDifferentMember(member, rows),
       'inventory-mismatch',
       (members) => ({ of: 'somebody-else', members }),
     ),
-    ...when(new Set(addresses).size !== addresses.length, 'inventory-mismatch', { of: 'same-host' }),
+    ...refuseIf(new Set(addresses).size !== addresses.length, 'inventory-mismatch', { of: 'same-host' }),
   ];
 }
 
-/** Names and addresses may be equal in two clusters, the certificate is not. Where it could not be read nothing is said. */
-function guardCertificates(view: PlannerView): readonly Reason[] {
-  const read = view.reached.map(({ facts }) => facts.clusterCertificate).filter((one) => one !== null);
-  return when(new Set(read).size > 1, 'inventory-mismatch', { of: 'certificates-differ' });
+/**
+ * All members must have the same cluster certificate. Two clusters can share names and addresses, but not a
+ * certificate. Unreadable certificates are ignored.
+ */
+function guardCertificates(context: PlannerContext): readonly Reason[] {
+  const certificates = context.reached.map(({ facts }) => facts.clusterCertificate).filter((one) => one !== null);
+  return refuseIf(new Set(certificates).size > 1, 'inventory-mismatch', { of: 'certificates-differ' });
 }
 
-function isSomebodyElse({ facts, member }: ReachedMember, rows: readonly NodeRow[]): boolean {
+function isDifferentMember({ facts, member }: ReachedMember, rows: readonly NodeRow[]): boolean {
   const serverName = facts.api?.serverName ?? null;
   if (serverName !== null && serverName !== member) return true;
   const row = rows.find(({ address }) => address === facts.clusterAddress);
   return row !== undefined && row.name !== member;
 }
 
-function addressesOf(nodes: readonly { readonly address: string }[]): readonly string[] {
+function listSortedAddresses(nodes: readonly { readonly address: string }[]): readonly string[] {
   return nodes.map(({ address }) => address).sort();
 }

@@ -1,88 +1,96 @@
 /**
- * Guards of the strategies that bring members to one build. Different binaries are what they are there for; latent rows come first,
- * a schema never goes back, and LXD goes lower only inside an LTS track.
+ * Guards for the strategies that bring members to one build. Mixed binaries are allowed, because these strategies fix
+ * them. The schema can never be downgraded, and LXD can be downgraded only within an LTS track.
  */
-import { presentSeries, trackOf } from '../../observation/release.ts';
-import { homeTrack, isAstray } from './builds.ts';
+import { listInstalledSeries, findTrack } from '../../observation/release.ts';
+import { findClusterTrack, isOffTrack } from './builds.ts';
 import { guardFindings } from './guard-findings.ts';
 import { guardHealth } from './guard-health.ts';
 import { guardRunning } from './guard-versions.ts';
-import type { Move } from './move.ts';
-import { whereTrue, when, type Reason } from './reasons.ts';
-import { inPhase, type PlannerView } from './view.ts';
+import type { VersionChange } from './move.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import { inPhase, type PlannerContext } from './view.ts';
 
-export function guardMove(view: PlannerView, move: Move): readonly Reason[] {
+export function guardVersionChange(context: PlannerContext, change: VersionChange): readonly Reason[] {
   return [
-    ...whereTrue(
-      move.lost,
+    ...refuseMembersIf(
+      change.withoutRevision,
       () => true,
       'unknown-version',
-      (members) => ({ of: 'revision-unknown', members, version: move.target.version }),
+      (members) => ({ of: 'revision-unknown', members, version: change.target.version }),
     ),
-    ...whereTrue(
-      inPhase(view, 'stopped'),
+    ...refuseMembersIf(
+      inPhase(context, 'stopped'),
       () => true,
       'strategy-not-available',
       (members) => ({ of: 'start-first', members }),
     ),
-    ...guardRunning(view),
-    ...guardTargetSchema(view, move),
-    ...guardSeries(view, move),
-    ...guardHealth(view),
-    ...guardFindings(view, ['mixed-binaries', 'same-count-different-version']),
+    ...guardRunning(context),
+    ...guardTargetSchema(context, change),
+    ...guardSeries(context, change),
+    ...guardHealth(context),
+    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
   ];
 }
 
-export function guardTargetSchema(view: PlannerView, { target, moving, above }: Move): readonly Reason[] {
-  const database = view.rows?.databaseSchema ?? null;
-  // The row of a member that moves says what that member has now: its next start writes it anew.
-  const staying = (view.rows?.rows ?? []).filter(({ id }) => !moving.some(({ member }) => member.row?.id === id));
+export function guardTargetSchema(
+  context: PlannerContext,
+  { target, changing, rowsAhead }: VersionChange,
+): readonly Reason[] {
+  const database = context.rows?.databaseSchema ?? null;
+  // Ignore the rows of members whose version changes. They describe the current build and are rewritten at the member's
+  // next start.
+  const staying = (context.rows?.rows ?? []).filter(({ id }) => !changing.some(({ member }) => member.row?.id === id));
   const highest = Math.max(database ?? 0, ...staying.map(({ schema }) => schema));
   const local = Math.max(
     0,
-    ...view.reached.flatMap(({ facts, revision }) =>
+    ...context.reached.flatMap(({ facts, revision }) =>
       facts.binaries.flatMap((one) => (one.revision === revision && one.localSchema !== null ? [one.localSchema] : [])),
     ),
   );
   return [
-    ...when(database === null, 'probe-incomplete', { of: 'schema-unread' }),
-    ...when(highest > target.schema, 'schema-newer', {
+    ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
+    ...refuseIf(highest > target.schema, 'schema-newer', {
       of: 'target-schema-older',
       schema: highest,
       known: target.schema,
     }),
-    ...when(target.localSchema !== null && local > target.localSchema, 'local-schema-newer', {
+    ...refuseIf(target.localSchema !== null && local > target.localSchema, 'local-schema-newer', {
       of: 'target-local-schema-older',
       schema: local,
       known: target.localSchema ?? 0,
     }),
-    ...when(target.schema > highest && above.length > 0, 'schema-inconsistent', { of: 'target-contradicts' }),
+    ...refuseIf(target.schema > highest && rowsAhead.length > 0, 'schema-inconsistent', { of: 'target-contradicts' }),
   ];
 }
 
-/** One track for all, which the target's is one of where it is known at all; lower only inside an LTS track. */
-function guardSeries(view: PlannerView, { target, moving, above }: Move): readonly Reason[] {
-  const present = presentSeries(view.input.releases, view.reached);
-  const unnamed = view.reached.filter(
-    ({ version }) => version === null || trackOf(view.input.releases, version) === null,
+/** All members must end up on one known track, and a downgrade is allowed only within an LTS track. */
+function guardSeries(context: PlannerContext, { target, changing, rowsAhead }: VersionChange): readonly Reason[] {
+  const present = listInstalledSeries(context.input.releases, context.reached);
+  const withoutTrack = context.reached.filter(
+    ({ version }) => version === null || findTrack(context.input.releases, version) === null,
   );
-  const strayed = view.reached.filter((member) => isAstray(view, member, target.series));
-  const comesBack = strayed.length > 0 && strayed.every((one) => moving.some(({ member }) => member === one));
-  const lower =
-    above.length > 0 || moving.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+  const offTrack = context.reached.filter((member) => isOffTrack(context, member, target.series));
+  const returnsToTrack = offTrack.length > 0 && offTrack.every((one) => changing.some(({ member }) => member === one));
+  const isDowngrade =
+    rowsAhead.length > 0 || changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
   return [
-    ...whereTrue(
-      unnamed,
+    ...refuseMembersIf(
+      withoutTrack,
       () => true,
       'unknown-version',
       (members) => ({ of: 'tracks-unknown', members }),
     ),
-    ...when(present.length > 1 && !(comesBack && homeTrack(view) === target.series), 'crossing-tracks', {
-      of: 'tracks-crossed',
-      tracks: present,
-    }),
-    ...when(target.series === null, 'unknown-version', { of: 'target-track-unknown' }),
-    ...when(lower && target.series !== null && !target.lts, 'crossing-tracks', {
+    ...refuseIf(
+      present.length > 1 && !(returnsToTrack && findClusterTrack(context) === target.series),
+      'crossing-tracks',
+      {
+        of: 'tracks-crossed',
+        tracks: present,
+      },
+    ),
+    ...refuseIf(target.series === null, 'unknown-version', { of: 'target-track-unknown' }),
+    ...refuseIf(isDowngrade && target.series !== null && !target.lts, 'crossing-tracks', {
       of: 'track-no-lts',
       track: target.series ?? '',
     }),

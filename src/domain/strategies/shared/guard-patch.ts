@@ -1,47 +1,61 @@
-/** Guards of the strategies whose members read a patch file at their next start: one binary, and a row above it. */
-import { namesOf } from '../../diagnosis/text.ts';
+/**
+ * Guards for the strategies that use a patch file. All members must have the same binary, and at least one row must
+ * record more API extensions than that binary has.
+ */
+import { memberNames } from '../../diagnosis/text.ts';
 import { guardFindings } from './guard-findings.ts';
 import { guardHealth, guardLeftovers } from './guard-health.ts';
 import { guardMembers } from './guard-members.ts';
-import { guardForward, guardLatent, guardVersions } from './guard-versions.ts';
-import { when, withoutRepeats, type Reason } from './reasons.ts';
-import { inPhase, type PlannerView } from './view.ts';
+import { guardRollForward, guardLatentSkew, guardVersions } from './guard-versions.ts';
+import { refuseIf, dedupeReasons, type Reason } from './reasons.ts';
+import { inPhase, type PlannerContext } from './view.ts';
 
-/** What stands against any patch, then what stands against this one: `own` is asked only where there is something to patch. */
-export function reasonsAgainstPatch(
-  view: PlannerView,
-  own: (view: PlannerView) => readonly Reason[],
+/**
+ * Returns the blockers for any patch, followed by the strategy's own. `strategyGuard` is called only if there is
+ * something to patch.
+ */
+export function findPatchBlockers(
+  context: PlannerContext,
+  strategyGuard: (context: PlannerContext) => readonly Reason[],
 ): readonly Reason[] {
-  const common = commonReasons(view);
-  if (view.binary === null || guardNeed(view).length > 0) return common;
-  return withoutRepeats([...common, ...own(view)]);
+  const common = findCommonBlockers(context);
+  if (context.binary === null || guardPatchNeeded(context).length > 0) return common;
+  return dedupeReasons([...common, ...strategyGuard(context)]);
 }
 
-function commonReasons(view: PlannerView): readonly Reason[] {
-  const identity = [...guardMembers(view), ...guardLatent(view), ...guardVersions(view)];
-  const need = guardNeed(view);
-  const allServe = inPhase(view, 'serving').length === view.members.length;
-  if (identity.length === 0 && allServe && need.length > 0) {
-    // In step, and yet something may be wrong that a person has to see to: that comes first.
-    return withoutRepeats([...guardLeftovers(view), ...guardFindings(view), ...need]);
+function findCommonBlockers(context: PlannerContext): readonly Reason[] {
+  const identity = [...guardMembers(context), ...guardLatentSkew(context), ...guardVersions(context)];
+  const need = guardPatchNeeded(context);
+  const allOnline = inPhase(context, 'serving').length === context.members.length;
+  if (identity.length === 0 && allOnline && need.length > 0) {
+    // The versions are consistent, but any other problem that needs the operator's attention is reported first.
+    return dedupeReasons([...guardLeftovers(context), ...guardFindings(context), ...need]);
   }
-  const found = withoutRepeats([...identity, ...guardForward(view), ...guardHealth(view), ...guardFindings(view)]);
-  // "Nothing to repair" beside a reason that says otherwise would only confuse.
+  const found = dedupeReasons([
+    ...identity,
+    ...guardRollForward(context),
+    ...guardHealth(context),
+    ...guardFindings(context),
+  ]);
+  // Omit "nothing to repair" when another reason reports a problem.
   return found.length > 0 ? [...found, ...need.filter(({ code }) => code !== 'in-step')] : need;
 }
 
-/** There must be a row to change: with none above the binaries no patch would do anything. */
-function guardNeed(view: PlannerView): readonly Reason[] {
-  if (view.binary === null || view.rows === null || view.stale.length > 0) return [];
-  const waiting = namesOf(inPhase(view, 'waiting'));
+/** Refuses if no row records more API extensions than the binaries have, because the patch would change nothing. */
+function guardPatchNeeded(context: PlannerContext): readonly Reason[] {
+  if (context.binary === null || context.rows === null || context.stale.length > 0) return [];
+  const waiting = memberNames(inPhase(context, 'waiting'));
   if (waiting.length > 0) return [{ code: 'upgrade-waiting', says: { of: 'nothing-to-patch', members: waiting } }];
-  return [{ code: 'in-step', says: { of: 'nothing-to-repair', stopped: namesOf(inPhase(view, 'stopped')) } }];
+  return [{ code: 'in-step', says: { of: 'nothing-to-repair', stopped: memberNames(inPhase(context, 'stopped')) } }];
 }
 
-/** From 5.21.4 and 6.4 a daemon writes its own row and waits: started everywhere, the rows settle by themselves within a minute. */
-export function guardSelfHealing(view: PlannerView): readonly Reason[] {
-  return when(
-    view.reached.every(({ hasFix }) => hasFix === true),
+/**
+ * Refuses if every member has LXD 5.21.4, 6.4 or later. Those daemons write their own row and wait, so the rows
+ * converge within a minute once all members are started.
+ */
+export function guardSelfHealing(context: PlannerContext): readonly Reason[] {
+  return refuseIf(
+    context.reached.every(({ hasFix }) => hasFix === true),
     'self-healing-version',
     { of: 'has-fix' },
   );

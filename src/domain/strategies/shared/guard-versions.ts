@@ -1,54 +1,58 @@
 /**
- * Guards about what runs and what is written: one binary everywhere, its count measured, the same schema in binary, rows and
- * database, and no crossing of tracks. With mixed binaries no value is right: each restart rewrites its own row.
+ * Guards on LXD versions: all members have the same binary, its API extension count was measured, the binary, rows and
+ * database agree on the schema, and no track boundary is crossed. With mixed binaries no recorded count is correct,
+ * because each member rewrites its own row on restart.
  */
 import type { NodeRow } from '../../observation/observation.ts';
-import { type Release, type Track, trackOf } from '../../observation/release.ts';
-import type { RefusalSays } from '../../message-params/refusals/index.ts';
+import { type Release, type Track, findTrack } from '../../observation/release.ts';
+import type { RefusalParams } from '../../message-params/refusals/index.ts';
 import { groupBy } from './builds.ts';
-import { rollForwardByHand } from './by-hand.ts';
-import { latentRows } from './live-rows.ts';
-import { whereTrue, when, type Reason } from './reasons.ts';
-import { inPhase, isSameBinary, type PlannerView, type ReachedMember } from './view.ts';
+import { buildManualRollForward } from './by-hand.ts';
+import { listLatentSkewRows } from './live-rows.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import { inPhase, isSameBinary, type PlannerContext, type ReachedMember } from './view.ts';
 
-export function guardVersions(view: PlannerView): readonly Reason[] {
+export function guardVersions(context: PlannerContext): readonly Reason[] {
   return [
-    ...guardCounts(view),
-    ...guardEquality(view),
-    ...guardRunning(view),
-    ...guardSchema(view),
-    ...guardTrack(view),
+    ...guardCounts(context),
+    ...guardEquality(context),
+    ...guardRunning(context),
+    ...guardSchema(context),
+    ...guardTrack(context),
   ];
 }
 
-/** Of the living alone; schemas and tracks are asked for by the strategy itself. */
-export function guardVersionsOfDeadRow(view: PlannerView): readonly Reason[] {
-  return [...guardCounts(view), ...guardEquality(view), ...guardRunning(view)];
+/** Checks the versions of the surviving members only. `unblock-dead-row` checks schemas and tracks itself. */
+export function guardSurvivorVersions(context: PlannerContext): readonly Reason[] {
+  return [...guardCounts(context), ...guardEquality(context), ...guardRunning(context)];
 }
 
-/** The count that is written must have been measured: a release table knows labels, not binaries. */
-export function guardCounts(view: PlannerView): readonly Reason[] {
+/**
+ * The API extension count to write must be measured from the binary. The release table describes version labels, which
+ * may not match the actual build.
+ */
+export function guardCounts(context: PlannerContext): readonly Reason[] {
   return [
-    ...whereTrue(
-      view.reached.filter(({ facts }) => facts.install === 'snap'),
+    ...refuseMembersIf(
+      context.reached.filter(({ facts }) => facts.install === 'snap'),
       ({ installed }) => installed === null || installed.source === 'table' || installed.schema === null,
       'unknown-version',
       (members) => ({ of: 'count-unmeasured', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ installed }) => installed?.disagreeing.some(({ source }) => source !== 'table') ?? false,
       'unknown-version',
       (members) => ({ of: 'counts-disagree', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.extensionBump !== null && facts.extensionBump !== 0,
       'extension-bump-env',
       (members) => ({ of: 'count-bumped', members }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.leftovers?.lxdDebug ?? false,
       'lxd-debug',
       (members) => ({ of: 'lxd-debug', members }),
@@ -56,36 +60,42 @@ export function guardCounts(view: PlannerView): readonly Reason[] {
   ];
 }
 
-function guardEquality(view: PlannerView): readonly Reason[] {
-  const first = view.reached[0];
+function guardEquality(context: PlannerContext): readonly Reason[] {
+  const first = context.reached[0];
   const differ =
-    first !== undefined && view.reached.some((member) => isMeasured(member) && !isSameBinary(first, member));
-  return when(differ && isMeasured(first), 'mixed-binaries', { of: 'binaries-differ', builds: buildsOf(view) });
+    first !== undefined && context.reached.some((member) => isMeasured(member) && !isSameBinary(first, member));
+  return refuseIf(differ && isMeasured(first), 'mixed-binaries', {
+    of: 'binaries-differ',
+    builds: groupMembersByBuild(context),
+  });
 }
 
-/** A patch would not help against these, and a roll forward would strand the member that comes back: rows first. */
-export function guardLatent(view: PlannerView): readonly Reason[] {
-  return whereTrue(
-    latentRows(view).map(({ member }) => member),
+/**
+ * Refuses if an online member's row differs from the version that it runs. Those rows must be corrected first: a patch
+ * file would not fix them, and a roll-forward would strand the member that restarts.
+ */
+export function guardLatentSkew(context: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    listLatentSkewRows(context).map(({ member }) => member),
     () => true,
     'latent-skew',
     (members) => ({ of: 'rows-latent', members }),
   );
 }
 
-/** Where binaries differ, forward is always allowed and needs no SQL. */
-export function guardForward(view: PlannerView): readonly Reason[] {
-  const forward = view.binary === null ? rollForwardByHand(view) : null;
+/** If the binaries differ, refuses in favor of a roll-forward, which is always allowed and needs no SQL. */
+export function guardRollForward(context: PlannerContext): readonly Reason[] {
+  const forward = context.binary === null ? buildManualRollForward(context) : null;
   if (forward === null) return [];
-  const highest = Math.max(...view.reached.map(({ installed }) => installed?.extensions ?? 0));
-  const waiting = inPhase(view, 'waiting');
-  const isLower = waiting.every(({ installed }) => (installed?.extensions ?? 0) < highest);
+  const highest = Math.max(...context.reached.map(({ installed }) => installed?.extensions ?? 0));
+  const waiting = inPhase(context, 'waiting');
+  const areWaitingOlder = waiting.every(({ installed }) => (installed?.extensions ?? 0) < highest);
   return [
-    ...whereTrue(
+    ...refuseMembersIf(
       waiting,
       () => true,
       'upgrade-waiting',
-      (members) => ({ of: 'wait-for-others', members, areOthersHigher: isLower }),
+      (members) => ({ of: 'wait-for-others', members, areOthersHigher: areWaitingOlder }),
     ),
     { code: 'roll-forward', says: { of: 'roll-forward', byHand: forward } },
   ];
@@ -95,9 +105,9 @@ function isMeasured(member: ReachedMember): boolean {
   return member.installed !== null;
 }
 
-export function guardRunning(view: PlannerView): readonly Reason[] {
-  return whereTrue(
-    view.reached,
+export function guardRunning(context: PlannerContext): readonly Reason[] {
+  return refuseMembersIf(
+    context.reached,
     ({ facts, installed, running }) => {
       const counted = facts.process?.extensions ?? running?.extensions ?? null;
       return counted !== null && installed !== null && counted !== installed.extensions;
@@ -107,45 +117,48 @@ export function guardRunning(view: PlannerView): readonly Reason[] {
   );
 }
 
-interface Schemas {
-  /** What the common binary knows. */
+interface SchemaVersions {
+  /** The schema version of the members' common binary. */
   readonly schema: number;
-  /** Null when it could not be read. */
+  /** The database's schema version, or null if it could not be read. */
   readonly database: number | null;
-  /** Of the database and of all rows. */
+  /** The highest schema version across the database and all rows. */
   readonly highest: number;
 }
 
-/** Null where there is no common binary, or no table. */
-export function schemasOf({ binary, rows }: PlannerView): Schemas | null {
+/** Returns null if the members have no common binary or the nodes table could not be read. */
+export function getSchemaVersions({ binary, rows }: PlannerContext): SchemaVersions | null {
   if (binary === null || rows === null) return null;
   const database = rows.databaseSchema;
   return { schema: binary.schema, database, highest: Math.max(database ?? 0, ...rows.rows.map((row) => row.schema)) };
 }
 
-function guardSchema(view: PlannerView): readonly Reason[] {
-  const schemas = schemasOf(view);
+function guardSchema(context: PlannerContext): readonly Reason[] {
+  const schemas = getSchemaVersions(context);
   if (schemas === null) return [];
   const { schema, database, highest } = schemas;
   return [
-    ...when(highest > schema, 'schema-newer', { of: 'database-newer', schema: highest, known: schema }),
-    ...when(highest <= schema && view.stale.some((row) => row.schema !== schema), 'schema-inconsistent', {
+    ...refuseIf(highest > schema, 'schema-newer', { of: 'database-newer', schema: highest, known: schema }),
+    ...refuseIf(highest <= schema && context.stale.some((row) => row.schema !== schema), 'schema-inconsistent', {
       of: 'rows-contradict',
       schema,
     }),
-    ...when(database === null, 'probe-incomplete', { of: 'schema-unread' }),
+    ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
   ];
 }
 
-/** LXD supports going lower only inside one LTS track. Where the rows come from is told by their counts. */
-export function guardTrack(view: PlannerView): readonly Reason[] {
-  const { releases } = view.input.releases;
-  if (view.binary === null || view.stale.length === 0) return [];
-  const { version } = view.binary;
-  const own = trackOf(view.input.releases, version);
+/**
+ * LXD supports downgrades only within one LTS track. The previous track is inferred from the API extension counts in
+ * the rows.
+ */
+export function guardTrack(context: PlannerContext): readonly Reason[] {
+  const { releases } = context.input.releases;
+  if (context.binary === null || context.stale.length === 0) return [];
+  const { version } = context.binary;
+  const own = findTrack(context.input.releases, version);
   if (own === null) return [{ code: 'unknown-version', says: { of: 'track-unknown', version } }];
   if (!own.lts) return [{ code: 'crossing-tracks', says: { of: 'no-lts', version } }];
-  const crossed = view.stale.find((row) => cameFromElsewhere(row, own, releases, tracksOf(view)));
+  const crossed = context.stale.find((row) => isFromOtherTrack(row, own, releases, listFollowedTracks(context)));
   if (crossed === undefined) return [];
   const count = crossed.apiExtensions;
   const isShared = releases.some(({ series, extensions }) => series === own.series && extensions === count);
@@ -153,32 +166,35 @@ export function guardTrack(view: PlannerView): readonly Reason[] {
 }
 
 /**
- * A release of another track has the row's count and its schema: a count alone proves nothing, since distributions build LXD between two
- * releases. One that several tracks share is decided by the tracks that the snaps follow.
+ * Whether the row was written by a release from another track. Both the API extension count and the schema must match
+ * that release, because distributions also build LXD between releases. If releases on several tracks match, the tracks
+ * that the snaps follow decide.
  */
-function cameFromElsewhere(
+function isFromOtherTrack(
   { apiExtensions, schema }: Pick<NodeRow, 'apiExtensions' | 'schema'>,
   own: Track,
   releases: readonly Release[],
   tracks: readonly string[],
 ): boolean {
   const matching = releases.filter((release) => release.extensions === apiExtensions && release.schema === schema);
-  const elsewhere = matching.filter(({ series }) => series !== own.series);
-  if (matching.length === 0 || elsewhere.length === 0) return false;
-  if (elsewhere.length === matching.length) return true;
-  return tracks.some((track) => elsewhere.some(({ series }) => series === track));
+  const otherTrackReleases = matching.filter(({ series }) => series !== own.series);
+  if (matching.length === 0 || otherTrackReleases.length === 0) return false;
+  if (otherTrackReleases.length === matching.length) return true;
+  return tracks.some((track) => otherTrackReleases.some(({ series }) => series === track));
 }
 
-function tracksOf(view: PlannerView): readonly string[] {
-  return view.reached.flatMap(({ facts }) => facts.snap?.tracking?.split('/')[0] ?? []);
+function listFollowedTracks(context: PlannerContext): readonly string[] {
+  return context.reached.flatMap(({ facts }) => facts.snap?.tracking?.split('/')[0] ?? []);
 }
 
-/** Who has which, the lowest first. */
-function buildsOf(view: PlannerView): Extract<RefusalSays, { readonly of: 'binaries-differ' }>['builds'] {
-  const named = view.reached.map(({ member, version, installed }) => {
+/** Groups the members by build, oldest build first. */
+function groupMembersByBuild(
+  context: PlannerContext,
+): Extract<RefusalParams, { readonly of: 'binaries-differ' }>['builds'] {
+  const memberBuilds = context.reached.map(({ member, version, installed }) => {
     return { member, version, extensions: installed?.extensions ?? null };
   });
-  return groupBy(named, ({ version, extensions }) => JSON.stringify([version, extensions]))
+  return groupBy(memberBuilds, ({ version, extensions }) => JSON.stringify([version, extensions]))
     .map(([, group]) => {
       const [{ version, extensions }] = group;
       return { version, extensions, members: group.map(({ member }) => member) };

@@ -1,37 +1,43 @@
 /**
- * `cluster.healing_threshold` while a plan runs (recovery rules, "Before"): members that look offline must not have their instances
- * started a second time elsewhere. Where somebody serves it is set to 0 through the API first, since LXD decides by the copy that
- * each daemon holds in memory; else by the guarded file. Once the end is verified it is put back to what it was.
+ * Disables `cluster.healing_threshold` during a run, so that LXD does not start the instances of seemingly offline
+ * members a second time elsewhere. If a member is online, the threshold is first set to 0 through the API, because each
+ * daemon uses its own in-memory copy. Otherwise the patch file sets it. The original value is restored after
+ * verification.
  */
-import type { WarningSays } from '../../message-params/plan.ts';
+import type { PlanWarningParams } from '../../message-params/plan.ts';
 import type { Reason } from './reasons.ts';
 import type { StageDraft } from './drafts.ts';
-import { inPhase, type PlannerView, type ReachedMember } from './view.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from './view.ts';
 
-/** In s; null where it is off. The live database knows better than a dump. */
-export function healingOf(view: PlannerView): number | null {
-  const live = view.reached.filter(({ facts }) => facts.nodes?.source === 'live' && facts.settings !== null);
-  const asked = live.length > 0 ? live : view.reached;
-  const values = asked.map(({ facts }) => facts.settings?.healingThresholdS ?? 0);
+/**
+ * Returns the healing threshold in seconds, or null if healing is off. The live database takes precedence over dumps.
+ */
+export function findHealingThreshold(context: PlannerContext): number | null {
+  const live = context.reached.filter(({ facts }) => facts.nodes?.source === 'live' && facts.settings !== null);
+  const sources = live.length > 0 ? live : context.reached;
+  const values = sources.map(({ facts }) => facts.settings?.healingThresholdS ?? 0);
   return values.find((value) => value > 0) ?? null;
 }
 
-/** Nobody could say whether it is set. */
-function isBlindToHealing(view: PlannerView): boolean {
-  return view.reached.every(({ facts }) => facts.settings === null);
+/** Whether no member could report the setting. */
+function isHealingUnknown(context: PlannerContext): boolean {
+  return context.reached.every(({ facts }) => facts.settings === null);
 }
 
-/** What the guarded file does about it where nobody serves. */
-export function healingInFile(view: PlannerView): { readonly healingS?: number } {
-  const threshold = healingOf(view);
-  return threshold === null || inPhase(view, 'serving').length > 0 ? {} : { healingS: threshold };
+/** Returns the patch parameters that disable healing when no member is online. */
+export function getHealingPatchParams(context: PlannerContext): { readonly healingS?: number } {
+  const threshold = findHealingThreshold(context);
+  return threshold === null || inPhase(context, 'serving').length > 0 ? {} : { healingS: threshold };
 }
 
-/** LXD tells every member that it holds for alive, and a waiting one never answers: the change would hang and be taken back. */
-export function guardHealing(view: PlannerView): readonly Reason[] {
-  const threshold = healingOf(view);
-  const serving = inPhase(view, 'serving');
-  const waiting = inPhase(view, 'waiting');
+/**
+ * Refuses if healing cannot be disabled through the API. LXD notifies every member that it considers alive, and a
+ * waiting member never responds, so the change would hang and be reverted.
+ */
+export function guardHealing(context: PlannerContext): readonly Reason[] {
+  const threshold = findHealingThreshold(context);
+  const serving = inPhase(context, 'serving');
+  const waiting = inPhase(context, 'waiting');
   if (threshold === null || serving.length === 0) return [];
   if (waiting.length === 0 && serving.some(isLive)) return [];
   return [
@@ -42,32 +48,33 @@ export function guardHealing(view: PlannerView): readonly Reason[] {
   ];
 }
 
-/** The stages of a strategy between the two that switch healing off and put it back. */
-export function withHealing(view: PlannerView, drafts: readonly StageDraft[]): readonly StageDraft[] {
-  const thresholdS = healingOf(view);
+/** Wraps a strategy's stages with one stage that disables healing and one that restores it. */
+export function withHealingDisabled(context: PlannerContext, drafts: readonly StageDraft[]): readonly StageDraft[] {
+  const thresholdS = findHealingThreshold(context);
   if (thresholdS === null) return drafts;
-  const writer = inPhase(view, 'serving').find(isLive);
-  // Who serves at the end: whoever serves now, else a member that the plan brings back.
-  const last = writer ?? view.reached.find(({ phase }) => phase !== 'stopped') ?? view.reached[0];
+  const writer = inPhase(context, 'serving').find(isLive);
+  // Restore through a member that will be online at the end: one that is online now, or else one that the plan
+  // recovers.
+  const last = writer ?? context.reached.find(({ phase }) => phase !== 'stopped') ?? context.reached[0];
   return [
     {
       members: writer === undefined ? [] : [writer],
-      callFor: () => ({ kind: 'healing-off', thresholdS }),
+      paramsFor: () => ({ kind: 'healing-off', thresholdS }),
     },
     ...drafts,
     {
       members: last === undefined ? [] : [last],
-      callFor: () => ({ kind: 'healing-back', thresholdS }),
+      paramsFor: () => ({ kind: 'healing-back', thresholdS }),
       after: 'verify',
     },
   ];
 }
 
-/** For the approver. */
-export function healingWarnings(view: PlannerView): readonly WarningSays[] {
-  const thresholdS = healingOf(view);
-  if (thresholdS === null) return isBlindToHealing(view) ? [{ code: 'healing-unread' }] : [];
-  return [{ code: 'healing', thresholdS, isFirst: inPhase(view, 'serving').some(isLive) }];
+/** Builds the warnings about healing that the approver sees. */
+export function buildHealingWarnings(context: PlannerContext): readonly PlanWarningParams[] {
+  const thresholdS = findHealingThreshold(context);
+  if (thresholdS === null) return isHealingUnknown(context) ? [{ code: 'healing-unread' }] : [];
+  return [{ code: 'healing', thresholdS, isFirst: inPhase(context, 'serving').some(isLive) }];
 }
 
 function isLive({ facts }: ReachedMember): boolean {

@@ -1,46 +1,49 @@
 /**
- * Which rows a serving member's live database should be given, and through whom (recovery rules, `sql-live`): a serving member's
- * row gets what its daemon runs, a crash-looping or stopped one's what is installed. The row of a waiting member is its own
- * affair: it writes it again within a minute.
+ * Determines which rows of the nodes table to correct in the live database, and through which member. An online
+ * member's row gets the API extension count of its running daemon. The row of a crash-looping or stopped member gets
+ * the count of its installed binary. A waiting member is skipped, because it rewrites its own row within a minute.
  */
 import type { NodeRow } from '../../observation/observation.ts';
 import type { PatchParams } from '../../plan/step.ts';
 import { groupBy } from './builds.ts';
-import { ascending } from './patch.ts';
-import { approvedOrFirst, inPhase, type PlannerView, type ReachedMember } from './view.ts';
+import { uniqueAscending } from './patch.ts';
+import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './view.ts';
 
-export interface WrongRow {
+export interface IncorrectRow {
   readonly member: ReachedMember;
   readonly row: NodeRow;
-  /** What the row should hold. */
+  /** The API extension count that the row should record. */
   readonly count: number;
 }
 
-/** A serving member that reads the live database itself; null when nobody does. */
-export function liveWriter(view: PlannerView): ReachedMember | null {
-  const able = inPhase(view, 'serving').filter(({ facts }) => facts.nodes?.source === 'live');
-  return approvedOrFirst(view, 'run-sql', able);
+/** Returns an online member that can read the live database, or null if there is none. */
+export function findLiveWriter(context: PlannerContext): ReachedMember | null {
+  const candidates = inPhase(context, 'serving').filter(({ facts }) => facts.nodes?.source === 'live');
+  return selectApprovedOrFirst(context, 'run-sql', candidates);
 }
 
-export function requireWriter(view: PlannerView): ReachedMember {
-  const writer = liveWriter(view);
+export function requireLiveWriter(context: PlannerContext): ReachedMember {
+  const writer = findLiveWriter(context);
   if (writer === null) throw new Error('sql-live was planned without a serving member');
   return writer;
 }
 
-/** Rows of serving members that don't hold what those run: green today, stuck at the next restart. */
-export function latentRows(view: PlannerView): readonly WrongRow[] {
-  return wrongRows(view).filter(({ member }) => member.phase === 'serving');
+/**
+ * Lists the rows of online members that differ from the running daemon. The cluster looks healthy but will get stuck at
+ * the next restart.
+ */
+export function listLatentSkewRows(context: PlannerContext): readonly IncorrectRow[] {
+  return listIncorrectRows(context).filter(({ member }) => member.phase === 'serving');
 }
 
 /**
- * With different binaries only the rows of serving members: no value for the others would bring them up, and aligning the
- * binaries comes next.
+ * Lists the rows to correct. With mixed binaries, only the rows of online members are included: no value would bring
+ * the other members up, and the binaries must be aligned next.
  */
-export function wrongRows(view: PlannerView): readonly WrongRow[] {
-  const concerned =
-    view.binary === null ? inPhase(view, 'serving') : inPhase(view, 'serving', 'crash-looping', 'stopped');
-  return concerned.flatMap((member) => {
+export function listIncorrectRows(context: PlannerContext): readonly IncorrectRow[] {
+  const affected =
+    context.binary === null ? inPhase(context, 'serving') : inPhase(context, 'serving', 'crash-looping', 'stopped');
+  return affected.flatMap((member) => {
     const { phase, row, running, installed } = member;
     const count = (phase === 'serving' ? running : installed)?.extensions ?? null;
     if (row === null || count === null || row.apiExtensions === count) return [];
@@ -48,24 +51,27 @@ export function wrongRows(view: PlannerView): readonly WrongRow[] {
   });
 }
 
-/** One statement per count and schema. */
-export function liveStatements(view: PlannerView, lifetimeS: number): readonly PatchParams[] {
-  return statementsFor(wrongRows(view), lifetimeS);
+/** Builds one SQL statement for each combination of API extension count and schema version. */
+export function buildLiveStatements(context: PlannerContext, lifetimeS: number): readonly PatchParams[] {
+  return buildStatements(listIncorrectRows(context), lifetimeS);
 }
 
-function statementsFor(rows: readonly WrongRow[], lifetimeS: number): readonly PatchParams[] {
+function buildStatements(rows: readonly IncorrectRow[], lifetimeS: number): readonly PatchParams[] {
   const groups = groupBy(rows, ({ count, row }) => `${count}/${row.schema}`);
   return groups.map(([, wrong]) => ({
     target: wrong[0].count,
     schema: wrong[0].row.schema,
-    rowIds: ascending(wrong.map(({ row }) => row.id)),
-    oldCounts: ascending(wrong.map(({ row }) => row.apiExtensions)),
+    rowIds: uniqueAscending(wrong.map(({ row }) => row.id)),
+    oldCounts: uniqueAscending(wrong.map(({ row }) => row.apiExtensions)),
     lifetimeS,
   }));
 }
 
-/** Who comes back by the corrected rows: everybody that runs, once the binaries are equal. */
-export function livingAfterSql(view: PlannerView): readonly ReachedMember[] {
-  if (view.binary !== null) return view.reached.filter(({ phase }) => phase !== 'stopped');
-  return wrongRows(view).map(({ member }) => member);
+/**
+ * Lists the members that must be online after the rows are corrected: all that are not stopped if the binaries match,
+ * and otherwise only those whose rows change.
+ */
+export function listOnlineAfterSql(context: PlannerContext): readonly ReachedMember[] {
+  if (context.binary !== null) return context.reached.filter(({ phase }) => phase !== 'stopped');
+  return listIncorrectRows(context).map(({ member }) => member);
 }

@@ -1,102 +1,121 @@
-/** What a person has to know before members are brought to one build. */
-import { failedRefresh } from '../../diagnosis/changes.ts';
-import { namesOf } from '../../diagnosis/text.ts';
+/** The impact of bringing members to one build, as shown to approvers. */
+import { findFailedRefresh } from '../../diagnosis/changes.ts';
+import { memberNames } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import { releaseOf } from '../../observation/release.ts';
-import type { Build, LastingSays, OutageSays, RollbackSays, WarningSays } from '../../message-params/plan.ts';
-import { homeTrack, isAstray } from './builds.ts';
-import { untouched, warningsOf } from './effects.ts';
-import { heldByChange, type Move } from './move.ts';
-import { inPhase, type PlannerView, type ReachedMember } from './view.ts';
+import { parseReleaseVersion } from '../../observation/release.ts';
+import type {
+  PlanBuild,
+  IrreversibleParams,
+  DowntimeParams,
+  RollbackParams,
+  PlanWarningParams,
+} from '../../message-params/plan.ts';
+import { findClusterTrack, isOffTrack } from './builds.ts';
+import { buildUntouchedInstances, buildCommonWarnings } from './effects.ts';
+import { listStuckMembers, type VersionChange } from './move.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from './view.ts';
 
-export function moveEffects(view: PlannerView, move: Move): PlanEffects {
-  const { version, extensions } = move.target;
+export function buildVersionChangeEffects(context: PlannerContext, change: VersionChange): PlanEffects {
+  const { version, extensions } = change.target;
   const to = { version, extensions };
   return {
-    outage: outageOf(view, move, to),
-    instances: untouched(view),
+    outage: buildDowntime(context, change, to),
+    instances: buildUntouchedInstances(context),
     instancesStopped: 0,
-    irreversible: irreversibleOf(view, move, to),
-    rollback: rollbackOf(move),
+    irreversible: listIrreversibleChanges(context, change, to),
+    rollback: buildRollbackOption(change),
     warnings: [
-      ...failedBefore(move),
-      ...hanging(move),
-      ...besideOrder(view, move),
-      ...heldOn(view, move),
-      ...warningsOf(view, { heldFromNow: heldFromNowOn(view, move) }),
+      ...warnFailedRefreshes(change),
+      ...warnStuckChanges(change),
+      ...warnUnplannedRefreshes(context, change),
+      ...warnPermanentHolds(context, change),
+      ...buildCommonWarnings(context, { heldFromNow: listPermanentlyHeld(context, change) }),
     ],
   };
 }
 
-function outageOf(view: PlannerView, { moving, rowsNeed }: Move, to: Build): OutageSays {
-  const members = moving.map(({ member }) => member);
-  const stays = inPhase(view, 'serving').filter((member) => !members.includes(member));
+function buildDowntime(context: PlannerContext, { changing, rowFix }: VersionChange, to: PlanBuild): DowntimeParams {
+  const members = changing.map(({ member }) => member);
+  const stays = inPhase(context, 'serving').filter((member) => !members.includes(member));
   return {
     code: 'moved',
-    members: namesOf(members),
+    members: memberNames(members),
     to,
-    isPatched: rowsNeed === 'patch',
-    serving: namesOf(stays),
+    isPatched: rowFix === 'patch',
+    serving: memberNames(stays),
   };
 }
 
-function irreversibleOf(view: PlannerView, move: Move, to: Build): readonly LastingSays[] {
-  const { target, above, rowsNeed } = move;
+function listIrreversibleChanges(
+  context: PlannerContext,
+  change: VersionChange,
+  to: PlanBuild,
+): readonly IrreversibleParams[] {
+  const { target, rowsAhead, rowFix } = change;
   return [
-    ...(goesDown(move) || above.length > 0 ? [{ code: 'data', to } as const] : []),
-    ...(target.schema > (view.rows?.databaseSchema ?? 0) ? [{ code: 'schema', schema: target.schema } as const] : []),
-    ...(rowsNeed === 'none'
+    ...(includesDowngrade(change) || rowsAhead.length > 0 ? [{ code: 'data', to } as const] : []),
+    ...(target.schema > (context.rows?.databaseSchema ?? 0)
+      ? [{ code: 'schema', schema: target.schema } as const]
+      : []),
+    ...(rowFix === 'none'
       ? []
-      : [{ code: 'moved-rows', rows: above.map(({ name }) => name), to: target.extensions } as const]),
+      : [{ code: 'moved-rows', rows: rowsAhead.map(({ name }) => name), to: target.extensions } as const]),
   ];
 }
 
-function goesDown({ moving, target }: Move): boolean {
-  return moving.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+function includesDowngrade({ changing, target }: VersionChange): boolean {
+  return changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
 }
 
-function rollbackOf(move: Move): RollbackSays {
-  if (!goesDown(move)) return { code: 'higher' };
-  const before = move.moving.map(({ member: { member, revision } }) => ({ member, revision }));
-  return { code: 'back-up', isPatched: move.rowsNeed === 'patch', before };
+function buildRollbackOption(change: VersionChange): RollbackParams {
+  if (!includesDowngrade(change)) return { code: 'higher' };
+  const before = change.changing.map(({ member: { member, revision } }) => ({ member, revision }));
+  return { code: 'back-up', isPatched: change.rowFix === 'patch', before };
 }
 
-/** What the plan would ask for again. */
-function failedBefore({ moving }: Move): readonly WarningSays[] {
-  return moving.flatMap(({ member: { member, facts } }) => {
-    const failed = failedRefresh(facts);
+/** Warns about members on which a refresh has already failed, because the plan will attempt it again. */
+function warnFailedRefreshes({ changing }: VersionChange): readonly PlanWarningParams[] {
+  return changing.flatMap(({ member: { member, facts } }) => {
+    const failed = findFailedRefresh(facts);
     return failed === null ? [] : [{ code: 'refresh-failed', member, change: failed.id } as const];
   });
 }
 
-function hanging({ moving }: Move): readonly WarningSays[] {
-  const held = heldByChange(moving);
-  return held.length === 0 ? [] : [{ code: 'change-hangs', members: namesOf(held) }];
+function warnStuckChanges({ changing }: VersionChange): readonly PlanWarningParams[] {
+  const held = listStuckMembers(changing);
+  return held.length === 0 ? [] : [{ code: 'change-hangs', members: memberNames(held) }];
 }
 
-/** LXD refreshes a member that is lower by its row: past the hold, to the head of the channel. */
-function besideOrder(view: PlannerView, { target }: Move): readonly WarningSays[] {
-  const home = homeTrack(view);
-  const strayed = view.reached.filter((member) => isAstray(view, member, home));
-  const others = view.reached.filter((member) => !strayed.includes(member));
+/**
+ * Warns about refreshes outside the plan. LXD refreshes a member whose row is behind to the channel's latest revision,
+ * even if refreshes are held.
+ */
+function warnUnplannedRefreshes(context: PlannerContext, { target }: VersionChange): readonly PlanWarningParams[] {
+  const clusterTrack = findClusterTrack(context);
+  const offTrack = context.reached.filter((member) => isOffTrack(context, member, clusterTrack));
+  const others = context.reached.filter((member) => !offTrack.includes(member));
   const wanted = others.map(({ facts }) => facts.snap?.tracking ?? null).find((one) => one !== null) ?? null;
   const { version } = target;
   return [
-    ...strayed.flatMap(({ member, facts }) => {
+    ...offTrack.flatMap(({ member, facts }) => {
       const channel = facts.snap?.tracking ?? null;
       return wanted === null || channel === wanted ? [] : [{ code: 'other-channel', member, channel, wanted } as const];
     }),
-    { code: 'may-refresh', channel: wanted, version: version === null ? null : (releaseOf(version) ?? version) },
+    {
+      code: 'may-refresh',
+      channel: wanted,
+      version: version === null ? null : (parseReleaseVersion(version) ?? version),
+    },
   ];
 }
 
-/** Members that get a hold on refreshes and keep it: its release would let snapd undo the downgrade at once. */
-function heldFromNowOn(view: PlannerView, { target }: Move): readonly ReachedMember[] {
-  const lower = view.reached.some(({ installed }) => (installed?.extensions ?? 0) > target.extensions);
-  return lower ? view.reached.filter(({ facts }) => facts.snap?.held === false) : [];
+/** Lists the members that get a permanent refresh hold. Releasing it would let snapd undo the downgrade immediately. */
+function listPermanentlyHeld(context: PlannerContext, { target }: VersionChange): readonly ReachedMember[] {
+  const isDowngrade = context.reached.some(({ installed }) => (installed?.extensions ?? 0) > target.extensions);
+  return isDowngrade ? context.reached.filter(({ facts }) => facts.snap?.held === false) : [];
 }
 
-function heldOn(view: PlannerView, move: Move): readonly WarningSays[] {
-  const held = heldFromNowOn(view, move);
-  return held.length === 0 ? [] : [{ code: 'hold-stays', members: namesOf(held) }];
+function warnPermanentHolds(context: PlannerContext, change: VersionChange): readonly PlanWarningParams[] {
+  const held = listPermanentlyHeld(context, change);
+  return held.length === 0 ? [] : [{ code: 'hold-stays', members: memberNames(held) }];
 }

@@ -1,86 +1,108 @@
-/** Bringing members to one build: all of them side by side, then what the rows need. */
+/** Stages that bring members to one build: refresh them in parallel, then correct the nodes table if necessary. */
 import type { RunId } from '../../common/ids.ts';
 import {
-  awaitConsumed,
-  backUp,
-  liveSql,
-  READY_AFTER_START_S,
-  READY_S,
-  removePatch,
-  runOf,
-  SQL_LIFE_S,
-  writePatch,
+  buildAwaitConsumedStage,
+  buildBackupStage,
+  buildLiveSqlStage,
+  READY_AFTER_START_TIMEOUT_S,
+  READY_TIMEOUT_S,
+  buildRemovePatchStage,
+  getPlanRunId,
+  SQL_TTL_S,
+  buildWritePatchStage,
   type StageDraft,
 } from './drafts.ts';
-import { healingInFile, withHealing } from './healing.ts';
-import { heldByChange, movedRows, stayingWriter, type Move } from './move.ts';
-import type { PlannerView, ReachedMember } from './view.ts';
-import type { StepCall } from '../../plan/step.ts';
+import { getHealingPatchParams, withHealingDisabled } from './healing.ts';
+import { listStuckMembers, buildRowFixParams, findUnchangedWriter, type VersionChange } from './move.ts';
+import type { PlannerContext, ReachedMember } from './view.ts';
+import type { StepParams } from '../../plan/step.ts';
 
-/** Waits in s. A command like `lxc list` is over in a moment; somebody's shell in an instance is not. */
-const ASK_SNAPD_S = 60;
-/** snapd puts the revision of before back, for which it stops LXD: up to 320 s for a daemon that does not end by itself. */
-const END_CHANGE_S = 420;
-/** The unit's own stop may take 320 s, and snapd may have to download first. */
-const REFRESH_S = 900;
-const PATCH_LIFE_S = 300;
+/**
+ * Timeout for open `lxc` sessions to end, in seconds. A command such as `lxc list` finishes quickly, but a shell in an
+ * instance may not.
+ */
+const ASK_SNAPD_TIMEOUT_S = 60;
+/** To restore the previous revision, snapd stops LXD, which takes up to 320 s if the daemon does not exit by itself. */
+const END_CHANGE_TIMEOUT_S = 420;
+/** Stopping the systemd unit can take 320 s, and snapd may have to download the revision first. */
+const REFRESH_TIMEOUT_S = 900;
+const PATCH_TTL_S = 300;
 
-export function moveStages(view: PlannerView, move: Move, { hold = false } = {}): readonly StageDraft[] {
-  const run = runOf(view);
-  const unheld = view.reached.filter(({ facts }) => hold && facts.snap?.held === false);
-  const moving = move.moving.map(({ member }) => member);
-  return withHealing(view, [
-    backUp(view, run, false),
+export function buildVersionChangeStages(
+  context: PlannerContext,
+  change: VersionChange,
+  { hold = false } = {},
+): readonly StageDraft[] {
+  const run = getPlanRunId(context);
+  const unheld = context.reached.filter(({ facts }) => hold && facts.snap?.held === false);
+  const changing = change.changing.map(({ member }) => member);
+  return withHealingDisabled(context, [
+    buildBackupStage(context, run, false),
     {
-      members: heldByChange(move.moving),
-      callFor: (member) => ({ kind: 'end-change', revision: revisionFor(move, member), waitS: END_CHANGE_S }),
+      members: listStuckMembers(change.changing),
+      paramsFor: (member) => ({
+        kind: 'end-change',
+        revision: requireTargetRevision(change, member),
+        waitS: END_CHANGE_TIMEOUT_S,
+      }),
     },
     {
-      members: moving,
-      callFor: (member) => ({ kind: 'ask-snapd', revision: revisionFor(move, member), waitS: ASK_SNAPD_S }),
+      members: changing,
+      paramsFor: (member) => ({
+        kind: 'ask-snapd',
+        revision: requireTargetRevision(change, member),
+        waitS: ASK_SNAPD_TIMEOUT_S,
+      }),
     },
-    { members: unheld, callFor: () => ({ kind: 'hold-refreshes' }) },
+    { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
     {
-      members: moving,
-      callFor: (member) => ({ kind: 'refresh', revision: revisionFor(move, member), waitS: REFRESH_S }),
+      members: changing,
+      paramsFor: (member) => ({
+        kind: 'refresh',
+        revision: requireTargetRevision(change, member),
+        waitS: REFRESH_TIMEOUT_S,
+      }),
     },
-    ...rowStages(view, move, run),
+    ...buildRowFixStages(context, change, run),
   ]);
 }
 
-/** What the rows need once all have the build, until every member is ready. A timed wait begins right after the patch is written. */
-export function rowStages(
-  view: PlannerView,
-  move: Move,
+/**
+ * Builds the stages that correct the nodes table once all members have the target build, and then wait until every
+ * member is ready. A timed wait starts immediately after the patch is written.
+ */
+export function buildRowFixStages(
+  context: PlannerContext,
+  change: VersionChange,
   run: RunId,
-  wait: Extract<StepCall, { readonly kind: 'await-ready' }> = {
+  wait: Extract<StepParams, { readonly kind: 'await-ready' }> = {
     kind: 'await-ready',
-    waitS: move.rowsNeed === 'patch' ? READY_S : READY_AFTER_START_S,
+    waitS: change.rowFix === 'patch' ? READY_TIMEOUT_S : READY_AFTER_START_TIMEOUT_S,
   },
 ): readonly StageDraft[] {
-  const ready: StageDraft = { members: view.reached, callFor: () => wait };
-  const writer = stayingWriter(view, move.moving);
-  if (move.rowsNeed === 'sql' && writer !== null) {
-    return [liveSql(writer, run, [movedRows(move, SQL_LIFE_S)]), ready];
+  const ready: StageDraft = { members: context.reached, paramsFor: () => wait };
+  const writer = findUnchangedWriter(context, change.changing);
+  if (change.rowFix === 'sql' && writer !== null) {
+    return [buildLiveSqlStage(writer, run, [buildRowFixParams(change, SQL_TTL_S)]), ready];
   }
-  if (move.rowsNeed !== 'patch') return [ready];
-  // Every member crash-loops at this point, so each gets the patch.
+  if (change.rowFix !== 'patch') return [ready];
+  // Every member is crash-looping at this point, so all of them get the patch.
   return [
     {
-      members: view.reached,
-      callFor: (member) => ({ kind: 'check-refreshed', revision: revisionFor(move, member) }),
+      members: context.reached,
+      paramsFor: (member) => ({ kind: 'check-refreshed', revision: requireTargetRevision(change, member) }),
     },
-    writePatch(view.reached, run, {
-      ...movedRows(move, PATCH_LIFE_S),
-      ...healingInFile(view),
+    buildWritePatchStage(context.reached, run, {
+      ...buildRowFixParams(change, PATCH_TTL_S),
+      ...getHealingPatchParams(context),
     }),
-    awaitConsumed(wait.timed === true ? [] : view.reached),
+    buildAwaitConsumedStage(wait.timed === true ? [] : context.reached),
     ready,
-    removePatch(view, run),
+    buildRemovePatchStage(context, run),
   ];
 }
 
-function revisionFor({ target }: Move, { member, architecture }: ReachedMember): string {
+function requireTargetRevision({ target }: VersionChange, { member, architecture }: ReachedMember): string {
   const revision = target.revisions.get(architecture ?? '');
   if (revision === undefined) throw new Error(`no revision for the architecture of ${member}`);
   return revision;

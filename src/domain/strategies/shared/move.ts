@@ -1,123 +1,140 @@
 /**
- * Bringing members to one build: who is refreshed to which revision, and what the rows need afterwards. A refreshed daemon writes its
- * own row when it starts; before the upstream fix it can do so only when no other row is above it (lxd-facts §0, 10; §1).
+ * Plans a version change: which members are refreshed to which revision, and how the nodes table must be corrected
+ * afterward. A refreshed daemon writes its own row at startup. Without the upstream fix (LXD 5.21.4 and 6.4), it can do
+ * so only if no other row records a newer version.
  */
 import type { NodeRow } from '../../observation/observation.ts';
 import type { PatchParams } from '../../plan/step.ts';
-import type { TargetSays } from '../../message-params/refusals/index.ts';
-import { atSchema, type PlannedTargets } from './targets.ts';
-import { ascending } from './patch.ts';
-import { highestTarget, requestedTarget, type TargetBuild } from './target-build.ts';
-import { approvedOrFirst, inPhase, type PlannerView, type ReachedMember } from './view.ts';
+import type { TargetRefusalParams } from '../../message-params/refusals/index.ts';
+import { withCurrentSchema, type PlannedTargets } from './targets.ts';
+import { uniqueAscending } from './patch.ts';
+import { resolveNewestTarget, resolveRequestedTarget, type TargetBuild } from './target-build.ts';
+import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './view.ts';
 
-export interface Moving {
+export interface MemberVersionChange {
   readonly member: ReachedMember;
   readonly revision: string;
 }
 
 /**
- * `none`: starting is enough. `sql`: through a member that has that build and serves on. `patch`: everybody restarts, nobody can
- * pass the check. `stuck`: rows would have to be corrected and nobody could do it.
+ * How the nodes table is corrected after the version change:
+ * - `none`: the daemons correct it when they start.
+ * - `sql`: with live SQL, through a member that already has the target build and stays online.
+ * - `patch`: with a patch file, because all members restart and none can pass the version check.
+ * - `stuck`: the rows need correcting, but neither method is available.
  */
-type RowsNeed = 'none' | 'sql' | 'patch' | 'stuck';
+type RowFix = 'none' | 'sql' | 'patch' | 'stuck';
 
-export interface Move {
+export interface VersionChange {
   readonly target: TargetBuild;
-  readonly moving: readonly Moving[];
-  /** Members for whose architecture no revision is known. */
-  readonly lost: readonly ReachedMember[];
-  readonly rowsNeed: RowsNeed;
-  /** Rows above the target. */
-  readonly above: readonly NodeRow[];
+  readonly changing: readonly MemberVersionChange[];
+  /** Members for whose architecture no target revision is known. */
+  readonly withoutRevision: readonly ReachedMember[];
+  readonly rowFix: RowFix;
+  /** Rows that record more API extensions than the target build has. */
+  readonly rowsAhead: readonly NodeRow[];
 }
 
-export type MoveAnswer =
-  | { readonly kind: 'move'; readonly move: Move }
-  | { readonly kind: 'unknown'; readonly reason: TargetSays };
+export type VersionChangeResult =
+  | { readonly kind: 'move'; readonly change: VersionChange }
+  | { readonly kind: 'unknown'; readonly reason: TargetRefusalParams };
 
-/** To what was asked for, else to the highest build that a member has. */
-export function moveOf(view: PlannerView): MoveAnswer {
-  const to = view.input.to ?? null;
-  const answer = to === null ? highestTarget(view) : requestedTarget(view, to);
-  return answer.kind === 'unknown' ? answer : { kind: 'move', move: moveTo(view, answer.target) };
+/** Plans a change to the requested version, or else to the newest build that any member has. */
+export function resolveVersionChange(context: PlannerContext): VersionChangeResult {
+  const to = context.input.to ?? null;
+  const result = to === null ? resolveNewestTarget(context) : resolveRequestedTarget(context, to);
+  return result.kind === 'unknown' ? result : { kind: 'move', change: buildVersionChange(context, result.target) };
 }
 
-export function requireMove(view: PlannerView): Move {
-  const answer = moveOf(view);
-  if (answer.kind === 'unknown') throw new Error(`a move was planned without a target: ${answer.reason.of}`);
-  return answer.move;
+export function requireVersionChange(context: PlannerContext): VersionChange {
+  const result = resolveVersionChange(context);
+  if (result.kind === 'unknown') throw new Error(`a move was planned without a target: ${result.reason.of}`);
+  return result.change;
 }
 
-export function moveTo(view: PlannerView, target: TargetBuild): Move {
-  const away = view.reached.filter((member) => !isOn(member, target));
-  const moving = away.flatMap((member) => {
+export function buildVersionChange(context: PlannerContext, target: TargetBuild): VersionChange {
+  const notOnTarget = context.reached.filter((member) => !hasTargetBuild(member, target));
+  const changing = notOnTarget.flatMap((member) => {
     const revision = target.revisions.get(member.architecture ?? '');
     return revision === undefined ? [] : [{ member, revision }];
   });
-  const above = (view.rows?.rows ?? []).filter(
+  const rowsAhead = (context.rows?.rows ?? []).filter(
     (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > target.extensions,
   );
   return {
     target,
-    moving,
-    lost: away.filter((member) => !moving.some((one) => one.member === member)),
-    rowsNeed: rowsNeedOf(view, target, moving, above),
-    above,
+    changing,
+    withoutRevision: notOnTarget.filter((member) => !changing.some((one) => one.member === member)),
+    rowFix: selectRowFix(context, target, changing, rowsAhead),
+    rowsAhead,
   };
 }
 
-function isOn({ revision, architecture, installed }: ReachedMember, target: TargetBuild): boolean {
+function hasTargetBuild({ revision, architecture, installed }: ReachedMember, target: TargetBuild): boolean {
   return target.revisions.get(architecture ?? '') === revision && installed?.extensions === target.extensions;
 }
 
-/** The single row ahead is corrected by its own member's start: it writes its row before it compares. */
-function rowsNeedOf(
-  view: PlannerView,
+/**
+ * A single row that is ahead needs no fix if its own member is refreshed, because a daemon writes its row before it
+ * compares versions.
+ */
+function selectRowFix(
+  context: PlannerContext,
   target: TargetBuild,
-  moving: readonly Moving[],
-  above: readonly NodeRow[],
-): RowsNeed {
-  if (above.length === 0 || target.hasFix === true) return 'none';
-  if (above.length === 1 && moving.some(({ member }) => member.row?.id === above[0]?.id)) return 'none';
-  if (stayingWriter(view, moving) !== null) return 'sql';
-  const staying = inPhase(view, 'serving').filter((member) => !moving.some((one) => one.member === member));
+  changing: readonly MemberVersionChange[],
+  rowsAhead: readonly NodeRow[],
+): RowFix {
+  if (rowsAhead.length === 0 || target.hasFix === true) return 'none';
+  if (rowsAhead.length === 1 && changing.some(({ member }) => member.row?.id === rowsAhead[0]?.id)) return 'none';
+  if (findUnchangedWriter(context, changing) !== null) return 'sql';
+  const staying = inPhase(context, 'serving').filter((member) => !changing.some((one) => one.member === member));
   return staying.length === 0 ? 'patch' : 'stuck';
 }
 
 /**
- * Members to move whose change of the snap can't end: it waits for an LXD that waits for the others, and snapd takes no other change before.
+ * Lists the members to refresh that have a stuck snapd change. The change waits for LXD, which waits for the other
+ * members, and snapd accepts no other change in the meantime.
  */
-export function heldByChange(moving: readonly Moving[]): readonly ReachedMember[] {
-  return moving
+export function listStuckMembers(changing: readonly MemberVersionChange[]): readonly ReachedMember[] {
+  return changing
     .map(({ member }) => member)
-    .filter(({ phase, facts }) => phase === 'waiting' && (facts.changes ?? []).some(({ status }) => HANGS.has(status)));
+    .filter(
+      ({ phase, facts }) =>
+        phase === 'waiting' && (facts.changes ?? []).some(({ status }) => STUCK_STATUSES.has(status)),
+    );
 }
 
-const HANGS: ReadonlySet<string> = new Set(['Doing', 'Abort']);
+const STUCK_STATUSES: ReadonlySet<string> = new Set(['Doing', 'Abort']);
 
-/** A member that keeps serving on the target and reads the live database. */
-export function stayingWriter(view: PlannerView, moving: readonly Moving[]): ReachedMember | null {
-  const able = inPhase(view, 'serving').filter(
-    (member) => member.facts.nodes?.source === 'live' && !moving.some((one) => one.member === member),
+/** Returns a member that already has the target build, stays online, and can read the live database. */
+export function findUnchangedWriter(
+  context: PlannerContext,
+  changing: readonly MemberVersionChange[],
+): ReachedMember | null {
+  const candidates = inPhase(context, 'serving').filter(
+    (member) => member.facts.nodes?.source === 'live' && !changing.some((one) => one.member === member),
   );
-  return approvedOrFirst(view, 'run-sql', able);
+  return selectApprovedOrFirst(context, 'run-sql', candidates);
 }
 
-export function movedRows({ target, above }: Move, lifetimeS: number): PatchParams {
+export function buildRowFixParams({ target, rowsAhead }: VersionChange, lifetimeS: number): PatchParams {
   return {
     target: target.extensions,
     schema: target.schema,
-    rowIds: ascending(above.map(({ id }) => id)),
-    oldCounts: ascending(above.map(({ apiExtensions }) => apiExtensions)),
+    rowIds: uniqueAscending(rowsAhead.map(({ id }) => id)),
+    oldCounts: uniqueAscending(rowsAhead.map(({ apiExtensions }) => apiExtensions)),
     lifetimeS,
   };
 }
 
-/** The build's schema is the database's as soon as a member with it has started. */
-export function movedTargets(view: PlannerView, { target }: Move): PlannedTargets {
-  const { targets, databaseSchema } = atSchema(
-    view,
-    view.reached.flatMap(({ member, row }) =>
+/**
+ * Builds the verification targets. The database is migrated to the target's schema as soon as a member starts with that
+ * build.
+ */
+export function buildVersionChangeTargets(context: PlannerContext, { target }: VersionChange): PlannedTargets {
+  const { targets, databaseSchema } = withCurrentSchema(
+    context,
+    context.reached.flatMap(({ member, row }) =>
       row === null ? [] : [{ member, rowId: row.id, extensions: target.extensions, schema: target.schema }],
     ),
   );

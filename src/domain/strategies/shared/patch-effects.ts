@@ -1,15 +1,15 @@
-/** What a person has to know of a patch file: which rows it changes, and the way back. */
+/** The impact of a patch file: which rows it changes, and how to roll it back. */
 import type { PlanEffects } from '../../plan/effects.ts';
-import { releaseOf } from '../../observation/release.ts';
-import type { LastingSays, RollbackSays } from '../../message-params/plan.ts';
+import { parseReleaseVersion } from '../../observation/release.ts';
+import type { IrreversibleParams, RollbackParams } from '../../message-params/plan.ts';
 import { isDevmode } from './by-hand.ts';
-import type { PlannerView } from './view.ts';
+import type { PlannerContext } from './view.ts';
 
-export function patchEffects(view: PlannerView): Pick<PlanEffects, 'irreversible' | 'rollback'> {
-  return { irreversible: irreversibleOf(view), rollback: rollbackOf(view) };
+export function buildPatchEffects(context: PlannerContext): Pick<PlanEffects, 'irreversible' | 'rollback'> {
+  return { irreversible: listIrreversiblePatchChanges(context), rollback: buildPatchRollback(context) };
 }
 
-function irreversibleOf({ binary, stale }: PlannerView): readonly LastingSays[] {
+function listIrreversiblePatchChanges({ binary, stale }: PlannerContext): readonly IrreversibleParams[] {
   if (binary === null) throw new Error('a patch was planned without a common binary');
   const { version, extensions } = binary;
   return [
@@ -19,20 +19,23 @@ function irreversibleOf({ binary, stale }: PlannerView): readonly LastingSays[] 
       from: [...new Set(stale.map(({ apiExtensions }) => apiExtensions))],
       to: extensions,
     },
-    { code: 'data', to: { version: releaseOf(version) ?? version, extensions } },
+    { code: 'data', to: { version: parseReleaseVersion(version) ?? version, extensions } },
   ];
 }
 
-function rollbackOf(view: PlannerView): RollbackSays {
-  return { code: 'forward', revision: keptRevision(view), isDevmode: isDevmode(view.reached) };
+function buildPatchRollback(context: PlannerContext): RollbackParams {
+  return { code: 'forward', revision: findRetainedRevision(context), isDevmode: isDevmode(context.reached) };
 }
 
-/** A revision with more extensions that every member still keeps; null where they differ. */
-function keptRevision(view: PlannerView): string | null {
-  const target = view.binary?.extensions ?? 0;
-  const kept = view.reached.map(
+/**
+ * Returns a newer revision (one with more API extensions) that every member still retains, or null if there is no
+ * common one.
+ */
+function findRetainedRevision(context: PlannerContext): string | null {
+  const target = context.binary?.extensions ?? 0;
+  const retained = context.reached.map(
     ({ facts }) => facts.binaries.find(({ extensions }) => (extensions ?? 0) > target)?.revision ?? null,
   );
-  const first = kept[0] ?? null;
-  return first !== null && kept.every((revision) => revision === first) ? first : null;
+  const first = retained[0] ?? null;
+  return first !== null && retained.every((revision) => revision === first) ? first : null;
 }

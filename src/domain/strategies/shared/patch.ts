@@ -1,27 +1,28 @@
 /**
- * The guarded statement (recovery rules): every row above the target, by id, only while it holds one of the counts that were read
- * and the schema is the one that was read. The writer adds the deadline. A row that changed meanwhile is left alone.
+ * Builds the parameters of the guarded SQL statement. It updates, by ID, every row that records more API extensions
+ * than the target, but only if the row still has the schema and one of the counts that the probe read. A row that has
+ * changed since is left alone. The step that writes the statement adds its expiry time.
  */
 import type { PatchParams } from '../../plan/step.ts';
-import { healingInFile } from './healing.ts';
-import type { PlannerView } from './view.ts';
+import { getHealingPatchParams } from './healing.ts';
+import type { PlannerContext } from './view.ts';
 
-/** A leftover without a deadline once stranded a healthy cluster; 15 minutes is the most that is allowed. */
-const MAX_LIFETIME_S = 900;
+/** Maximum TTL of a patch, in seconds. A leftover patch file without an expiry can take down a healthy cluster. */
+const MAX_PATCH_TTL_S = 900;
 
-export function requirePatch(view: PlannerView, lifetimeS: number): PatchParams {
-  const { binary, stale } = view;
+export function requirePatchParams(context: PlannerContext, lifetimeS: number): PatchParams {
+  const { binary, stale } = context;
   if (binary === null || stale.length === 0) throw new Error('a patch was planned without rows to change');
   return {
     target: binary.extensions,
     schema: binary.schema,
-    rowIds: ascending(stale.map(({ id }) => id)),
-    oldCounts: ascending(stale.map(({ apiExtensions }) => apiExtensions)),
-    lifetimeS: Math.min(lifetimeS, MAX_LIFETIME_S),
-    ...healingInFile(view),
+    rowIds: uniqueAscending(stale.map(({ id }) => id)),
+    oldCounts: uniqueAscending(stale.map(({ apiExtensions }) => apiExtensions)),
+    lifetimeS: Math.min(lifetimeS, MAX_PATCH_TTL_S),
+    ...getHealingPatchParams(context),
   };
 }
 
-export function ascending(numbers: readonly number[]): readonly number[] {
+export function uniqueAscending(numbers: readonly number[]): readonly number[] {
   return [...new Set(numbers)].sort((a, b) => a - b);
 }

@@ -1,43 +1,43 @@
-/** Small makers of refusal reasons, so that every guard reads as one line per condition. */
+/** Helpers that build refusal reasons, so that a guard needs only one expression per condition. */
 import type { MemberName } from '../../common/ids.ts';
 import type { RefusalCode } from '../../plan/refusal.ts';
-import type { RefusalSays } from '../../message-params/refusals/index.ts';
+import type { RefusalParams } from '../../message-params/refusals/index.ts';
 
 export interface Reason {
   readonly code: RefusalCode;
-  readonly says: RefusalSays;
+  readonly says: RefusalParams;
 }
 
-interface Named {
+interface HasMemberName {
   readonly member: MemberName;
 }
 
-/** One reason about all members for which the condition holds; none when it holds for nobody. */
-export function whereTrue<M extends Named>(
+/** Returns one reason that lists all members that match the condition, or no reason if none match. */
+export function refuseMembersIf<M extends HasMemberName>(
   members: readonly M[],
   isTrue: (member: M) => boolean,
   code: RefusalCode,
-  says: (members: readonly MemberName[]) => RefusalSays,
+  params: (members: readonly MemberName[]) => RefusalParams,
 ): readonly Reason[] {
   const found = members.filter(isTrue);
-  return found.length === 0 ? [] : [{ code, says: says(found.map(({ member }) => member)) }];
+  return found.length === 0 ? [] : [{ code, says: params(found.map(({ member }) => member)) }];
 }
 
-export function when(isTrue: boolean, code: RefusalCode, says: RefusalSays): readonly Reason[] {
-  return isTrue ? [{ code, says }] : [];
+export function refuseIf(isTrue: boolean, code: RefusalCode, params: RefusalParams): readonly Reason[] {
+  return isTrue ? [{ code, says: params }] : [];
 }
 
-/** The strategy is no choice now, and nothing is wrong for that. */
-export function notNow(says: RefusalSays): Reason {
-  return { code: 'strategy-not-available', says };
+/** Builds a reason for a strategy that does not apply, which does not imply a problem with the cluster. */
+export function notApplicable(params: RefusalParams): Reason {
+  return { code: 'strategy-not-available', says: params };
 }
 
-/** First of each code wins: the planner's own reason stands before a finding. */
-export function withoutRepeats(reasons: readonly Reason[]): readonly Reason[] {
-  const seen = new Set<RefusalCode>();
+/** Keeps the first reason for each code, so the planner's own reason takes precedence over a later finding. */
+export function dedupeReasons(reasons: readonly Reason[]): readonly Reason[] {
+  const usedCodes = new Set<RefusalCode>();
   return reasons.filter(({ code }) => {
-    if (seen.has(code)) return false;
-    seen.add(code);
+    if (usedCodes.has(code)) return false;
+    usedCodes.add(code);
     return true;
   });
 }

@@ -1,34 +1,35 @@
 /**
- * The build that all members are to have: the highest one that a member has, or the one that was asked for by version or revision.
- * Its count is measured on a member and its revision known per architecture; anything else is a reason, never a guess.
+ * Resolves the build that all members should have: the newest installed build, or one requested by version or revision.
+ * Its API extension count must be measured on a member, and its revision must be known for each architecture. Otherwise
+ * the result is a refusal reason, never a guess.
  */
-import { agreedFix } from '../../diagnosis/fix.ts';
-import { presentSeries, releaseOf, type Release, trackOf } from '../../observation/release.ts';
-import type { TargetSays } from '../../message-params/refusals/index.ts';
-import { homeTrack, isAstray } from './builds.ts';
-import type { PlannerView, ReachedMember } from './view.ts';
+import { getCommonFixStatus } from '../../diagnosis/fix.ts';
+import { listInstalledSeries, parseReleaseVersion, type Release, findTrack } from '../../observation/release.ts';
+import type { TargetRefusalParams } from '../../message-params/refusals/index.ts';
+import { findClusterTrack, isOffTrack } from './builds.ts';
+import type { PlannerContext, ReachedMember } from './view.ts';
 
 export interface TargetBuild {
-  /** As `snap list` prints it, or the release; null when a revision fits several releases. */
+  /** The version as `snap list` prints it, or the release number. Null if the revision matches several releases. */
   readonly version: string | null;
   readonly extensions: number;
   readonly schema: number;
   readonly localSchema: number | null;
-  /** Whether that LXD waits and re-aligns by itself. */
+  /** Whether this LXD has the upstream fix, with which it waits for the other members and corrects its own row. */
   readonly hasFix: boolean | null;
-  /** Null when a revision fits no release of the present series. */
+  /** The release track, or null if the revision matches no release on the members' current tracks. */
   readonly series: string | null;
   readonly lts: boolean;
-  /** Architecture → revision. */
+  /** Maps each architecture to its revision. */
   readonly revisions: ReadonlyMap<string, string>;
 }
 
-export type BuildAnswer =
+export type TargetBuildResult =
   | { readonly kind: 'target'; readonly target: TargetBuild }
-  | { readonly kind: 'unknown'; readonly reason: TargetSays };
+  | { readonly kind: 'unknown'; readonly reason: TargetRefusalParams };
 
-/** A build that some member has installed or keeps. */
-export interface Found {
+/** A build that a member has installed or retains. */
+export interface AvailableBuild {
   readonly architecture: string;
   readonly revision: string;
   readonly version: string | null;
@@ -39,43 +40,48 @@ export interface Found {
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
-export function requestedTarget(view: PlannerView, to: string): BuildAnswer {
+export function resolveRequestedTarget(context: PlannerContext, to: string): TargetBuildResult {
   const text = to.trim();
-  const found = view.reached.flatMap(buildsOf);
+  const found = context.reached.flatMap(listAvailableBuilds);
   if (REVISION.test(text)) {
-    const fitting = found.filter(({ revision }) => revision === text);
-    return fitting.length === 0 ? unknown({ of: 'no-revision-kept' }) : asTarget(view, fitting);
+    const matching = found.filter(({ revision }) => revision === text);
+    return matching.length === 0 ? unknownTarget({ of: 'no-revision-kept' }) : toTargetBuild(context, matching);
   }
-  const [version, track] = [releaseOf(text), trackOf(view.input.releases, text)];
-  if (version === null || track === null) return unknown({ of: 'no-version' });
-  const fitting = found.filter((build) => isOfRelease(view, build, { version, series: track.series }, text));
-  return fitting.length === 0 ? unknown({ of: 'nobody-has', version }) : asTarget(view, fitting);
+  const [version, track] = [parseReleaseVersion(text), findTrack(context.input.releases, text)];
+  if (version === null || track === null) return unknownTarget({ of: 'no-version' });
+  const matching = found.filter((build) => matchesRelease(context, build, { version, series: track.series }, text));
+  return matching.length === 0 ? unknownTarget({ of: 'nobody-has', version }) : toTargetBuild(context, matching);
 }
 
-/** What aligning leads to: the highest build, of the cluster's own track where members have strayed from it; two versions that share the highest count can't be told apart by it. */
-export function highestTarget(view: PlannerView): BuildAnswer {
-  const home = homeTrack(view);
-  const builds = view.reached
-    .filter((member) => !isAstray(view, member, home))
-    .flatMap((member) => buildsOf(member).filter(({ revision }) => revision === member.revision))
+/**
+ * Returns the target for aligning members: the newest installed build, ignoring members that left the cluster's track.
+ * The result is unknown if two versions share the highest API extension count.
+ */
+export function resolveNewestTarget(context: PlannerContext): TargetBuildResult {
+  const clusterTrack = findClusterTrack(context);
+  const builds = context.reached
+    .filter((member) => !isOffTrack(context, member, clusterTrack))
+    .flatMap((member) => listAvailableBuilds(member).filter(({ revision }) => revision === member.revision))
     .filter(({ version }) => version !== null);
   const extensions = Math.max(0, ...builds.map((build) => build.extensions));
   const highest = builds.filter((build) => build.extensions === extensions);
   if (new Set(highest.map(({ version }) => version)).size > 1) {
-    return unknown({ of: 'several-highest' });
+    return unknownTarget({ of: 'several-highest' });
   }
-  return highest.length === 0 ? unknown({ of: 'nobody-measured' }) : asTarget(view, highest);
+  return highest.length === 0 ? unknownTarget({ of: 'nobody-measured' }) : toTargetBuild(context, highest);
 }
 
-/** The build with that many API extensions that members still keep. */
-export function targetWithCount(view: PlannerView, count: number): BuildAnswer {
-  const fitting = view.reached.flatMap(buildsOf).filter(({ extensions }) => extensions === count);
-  return fitting.length === 0 ? unknown({ of: 'nobody-keeps', extensions: count }) : asTarget(view, fitting);
+/** Returns the installed or retained build that has exactly `count` API extensions. */
+export function resolveTargetByCount(context: PlannerContext, count: number): TargetBuildResult {
+  const matching = context.reached.flatMap(listAvailableBuilds).filter(({ extensions }) => extensions === count);
+  return matching.length === 0
+    ? unknownTarget({ of: 'nobody-keeps', extensions: count })
+    : toTargetBuild(context, matching);
 }
 
-function buildsOf(member: ReachedMember): readonly Found[] {
+function listAvailableBuilds(member: ReachedMember): readonly AvailableBuild[] {
   const { facts, revision, version, installed, architecture } = member;
-  const kept = facts.binaries.flatMap((binary) =>
+  const retained = facts.binaries.flatMap((binary) =>
     binary.revision === null || binary.extensions === null || binary.schema === null
       ? []
       : [
@@ -89,45 +95,50 @@ function buildsOf(member: ReachedMember): readonly Found[] {
           },
         ],
   );
-  if (revision === null || installed === null || installed.schema === null) return kept;
-  if (installed.source === 'table') return kept;
+  if (revision === null || installed === null || installed.schema === null) return retained;
+  if (installed.source === 'table') return retained;
   const { extensions, schema } = installed;
-  return [...kept, { architecture: architecture ?? '', revision, version, extensions, schema, localSchema: null }];
+  return [...retained, { architecture: architecture ?? '', revision, version, extensions, schema, localSchema: null }];
 }
 
-/** A kept binary whose version could not be read counts where its numbers fit no other release of the series. */
-function isOfRelease(
-  view: PlannerView,
-  build: Found,
+/**
+ * Whether the build is the requested release. A retained binary with an unreadable version matches if its API extension
+ * count and schema match no other release on the track.
+ */
+function matchesRelease(
+  context: PlannerContext,
+  build: AvailableBuild,
   release: Pick<Release, 'version' | 'series'>,
-  asked: string,
+  requested: string,
 ): boolean {
-  if (build.version !== null) return build.version === asked || releaseOf(build.version) === asked;
-  const fitting = releasesOf(view, build).filter(({ series }) => series === release.series);
-  return releaseOf(asked) === asked && fitting.length === 1 && fitting[0]?.version === release.version;
+  if (build.version !== null) return build.version === requested || parseReleaseVersion(build.version) === requested;
+  const matching = listMatchingReleases(context, build).filter(({ series }) => series === release.series);
+  return (
+    parseReleaseVersion(requested) === requested && matching.length === 1 && matching[0]?.version === release.version
+  );
 }
 
-function releasesOf(view: PlannerView, { extensions, schema }: Found): readonly Release[] {
-  return view.input.releases.releases.filter((one) => one.extensions === extensions && one.schema === schema);
+function listMatchingReleases(context: PlannerContext, { extensions, schema }: AvailableBuild): readonly Release[] {
+  return context.input.releases.releases.filter((one) => one.extensions === extensions && one.schema === schema);
 }
 
-export function asTarget(view: PlannerView, builds: readonly Found[]): BuildAnswer {
+export function toTargetBuild(context: PlannerContext, builds: readonly AvailableBuild[]): TargetBuildResult {
   const first = builds[0];
-  if (first === undefined) return unknown({ of: 'no-build' });
+  if (first === undefined) return unknownTarget({ of: 'no-build' });
   if (builds.some((build) => build.extensions !== first.extensions || build.schema !== first.schema)) {
-    return unknown({ of: 'several-binaries' });
+    return unknownTarget({ of: 'several-binaries' });
   }
   const revisions = new Map<string, string>();
   for (const { architecture, revision } of builds) {
     if ((revisions.get(architecture) ?? revision) !== revision) {
-      return unknown({ of: 'several-revisions' });
+      return unknownTarget({ of: 'several-revisions' });
     }
     revisions.set(architecture, revision);
   }
   const version = builds.find((build) => build.version !== null)?.version ?? null;
-  const label = version === null ? null : trackOf(view.input.releases, version);
-  const present = presentSeries(view.input.releases, view.reached);
-  const same = releasesOf(view, first).filter(({ series }) => present.includes(series));
+  const label = version === null ? null : findTrack(context.input.releases, version);
+  const present = listInstalledSeries(context.input.releases, context.reached);
+  const same = listMatchingReleases(context, first).filter(({ series }) => present.includes(series));
   const release = label ?? (new Set(same.map((one) => one.series)).size === 1 ? (same[0] ?? null) : null);
   return {
     kind: 'target',
@@ -136,7 +147,7 @@ export function asTarget(view: PlannerView, builds: readonly Found[]): BuildAnsw
       extensions: first.extensions,
       schema: first.schema,
       localSchema: builds.find(({ localSchema }) => localSchema !== null)?.localSchema ?? null,
-      hasFix: label?.hasFix ?? agreedFix(same),
+      hasFix: label?.hasFix ?? getCommonFixStatus(same),
       series: release?.series ?? null,
       lts: release?.lts ?? false,
       revisions,
@@ -144,6 +155,6 @@ export function asTarget(view: PlannerView, builds: readonly Found[]): BuildAnsw
   };
 }
 
-function unknown(reason: TargetSays): BuildAnswer {
+function unknownTarget(reason: TargetRefusalParams): TargetBuildResult {
   return { kind: 'unknown', reason };
 }

@@ -1,23 +1,25 @@
-/** What the end of a run is held against: a count and a schema for each member, and the schema of the database. */
+/**
+ * Verification targets: the expected API extension count and schema of each member, and the expected database schema.
+ */
 import type { Baseline, MemberTarget } from '../../plan/baseline.ts';
-import type { PlannerView } from './view.ts';
+import type { PlannerContext } from './view.ts';
 
 export type PlannedTargets = Pick<Baseline, 'targets' | 'databaseSchema'>;
 
-/** The database keeps its schema. */
-export function atSchema(view: PlannerView, targets: readonly MemberTarget[]): PlannedTargets {
-  return { targets, databaseSchema: view.rows?.databaseSchema ?? 0 };
+/** Builds targets for a plan that leaves the database schema unchanged. */
+export function withCurrentSchema(context: PlannerContext, targets: readonly MemberTarget[]): PlannedTargets {
+  return { targets, databaseSchema: context.rows?.databaseSchema ?? 0 };
 }
 
-/** Everybody has what the one binary has. */
-export function equalTargets(view: PlannerView): PlannedTargets {
-  return atSchema(view, commonTargets(view));
+/** Builds targets in which every member matches the common binary. */
+export function buildCommonBinaryTargets(context: PlannerContext): PlannedTargets {
+  return withCurrentSchema(context, listMemberTargets(context));
 }
 
-function commonTargets(view: PlannerView): readonly MemberTarget[] {
-  return view.reached.flatMap(({ member, row }) =>
-    row === null || view.binary === null
+function listMemberTargets(context: PlannerContext): readonly MemberTarget[] {
+  return context.reached.flatMap(({ member, row }) =>
+    row === null || context.binary === null
       ? []
-      : [{ member, rowId: row.id, extensions: view.binary.extensions, schema: view.binary.schema }],
+      : [{ member, rowId: row.id, extensions: context.binary.extensions, schema: context.binary.schema }],
   );
 }

@@ -1,92 +1,108 @@
 /**
- * What the planner looks at: per configured member its facts and its assessment side by side, and what follows from all of them
- * together (the one binary, the rows above it, who is in which phase). Owns the joining; judges nothing.
+ * The planner's context: the facts and assessment of each configured member, plus values derived from all members (the
+ * common binary, the rows that are ahead of it, and each member's phase). This module only joins data and makes no
+ * decisions.
  */
 import type { ClusterConfig } from '../../observation/cluster.ts';
-import type { ChosenRows, DaemonPhase, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnosis/types.ts';
+import type {
+  ChosenNodesTable,
+  DaemonPhase,
+  Diagnosis,
+  InstalledCount,
+  MemberAssessment,
+} from '../../diagnosis/types.ts';
 import type { RunId } from '../../common/ids.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../observation/observation.ts';
-import type { Undo } from '../../plan/effects.ts';
+import type { RollbackTarget } from '../../plan/effects.ts';
 import type { StepKind, PlanStage } from '../../plan/step.ts';
 import type { ReleaseTable } from '../../observation/release.ts';
-import { explainLostLeader } from '../../diagnosis/lost-leader.ts';
+import { relabelLostLeaderErrors } from '../../diagnosis/lost-leader.ts';
 
 export interface StrategyInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
   readonly cluster: Pick<ClusterConfig, 'name' | 'backups'>;
   readonly releases: ReleaseTable;
-  /** The version or revision to go to, for the strategies that take one. */
+  /** The target version or revision, for strategies that accept one. */
   readonly to?: string | null;
-  /** With `upgrade`: the channel that the members are to follow from then on; null for the one that they follow. */
+  /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */
   readonly channel?: string | null;
-  /** With `upgrade`: the head of that channel is not the target, so refreshes must be held. Where unknown, only a downgrade is held. */
+  /**
+   * For `upgrade`: refreshes must be held because the channel's latest revision is not the target. If unset, refreshes
+   * are held only for a downgrade.
+   */
   readonly hold?: boolean;
-  /** With `rollback`: the run to undo. */
-  readonly undo?: Undo | null;
+  /** For `rollback`: the run to undo. */
+  readonly undo?: RollbackTarget | null;
   readonly instances: 'keep' | 'stop';
-  /** The number of instances that a person said will stop; null when not said; `at-approval` when the approver will be asked for it. */
+  /**
+   * The number of instances that the user confirmed will stop. Null if unconfirmed, or `at-approval` if the approver
+   * will be asked to confirm it.
+   */
   readonly confirmStop: number | 'at-approval' | null;
-  /** Null for a plan that is only shown. */
+  /** Null for a dry run. */
   readonly run: RunId | null;
-  /** Planned anew at its start: where any of several members would do, the one that was approved stays. */
+  /**
+   * The approved plan, when replanning at the start of a run. Where any of several members would work, the approved one
+   * is kept.
+   */
   readonly approved?: { readonly stages: readonly PlanStage[] };
 }
 
 interface PlannedMember extends MemberAssessment {
-  /** Null when it did not answer. */
+  /** Null if the member did not respond to the probe. */
   readonly facts: MemberFacts | null;
 }
 
-/** A member that answered. */
+/** A member that responded to the probe. */
 export interface ReachedMember extends PlannedMember {
   readonly facts: MemberFacts;
 }
 
-/** What every member's installed binary has; null where they differ or one is unknown. */
+/** The properties of the LXD binary that is installed on every member. */
 interface CommonBinary {
   readonly extensions: number;
   readonly schema: number;
   readonly version: string;
 }
 
-export interface PlannerView {
+export interface PlannerContext {
   readonly input: StrategyInput;
   readonly members: readonly PlannedMember[];
   readonly reached: readonly ReachedMember[];
-  readonly rows: ChosenRows | null;
+  readonly rows: ChosenNodesTable | null;
   readonly binary: CommonBinary | null;
-  /** Rows above the common binary, in states that LXD compares or will compare. */
+  /** Rows that record more API extensions than the common binary has, in states that LXD's version check considers. */
   readonly stale: readonly NodeRow[];
 }
 
-export function viewOf(input: StrategyInput): PlannerView {
-  const observation = explainLostLeader(input.observation);
-  const members = input.diagnosis.members.map((assessment) => join(observation, assessment));
+export function buildPlannerContext(input: StrategyInput): PlannerContext {
+  const observation = relabelLostLeaderErrors(input.observation);
+  const members = input.diagnosis.members.map((assessment) => joinMemberFacts(observation, assessment));
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
-  const binary = commonBinary(members);
-  return { input, members, reached, rows, binary, stale: staleRows(rows, binary) };
+  const binary = findCommonBinary(members);
+  return { input, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
 }
 
-export function inPhase(view: PlannerView, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {
-  return view.reached.filter((member) => phases.includes(member.phase));
+export function inPhase(context: PlannerContext, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {
+  return context.reached.filter((member) => phases.includes(member.phase));
 }
 
-/** Of several that would do, the one on which the approved plan does it; else the first. */
-export function approvedOrFirst(
-  { input }: PlannerView,
+/** Selects the candidate on which the approved plan runs this kind of step, or else the first candidate. */
+export function selectApprovedOrFirst(
+  { input }: PlannerContext,
   kind: StepKind,
-  able: readonly ReachedMember[],
+  candidates: readonly ReachedMember[],
 ): ReachedMember | null {
   const steps = input.approved?.stages.flatMap((stage) => stage.steps) ?? [];
   const approved = steps.find(({ call }) => call.kind === kind)?.member;
-  return able.find(({ member }) => member === approved) ?? able[0] ?? null;
+  return candidates.find(({ member }) => member === approved) ?? candidates[0] ?? null;
 }
 
-/** The members of each approved stage of that kind, in order; empty before the approval. */
-export function approvedMembers(
-  { input, reached }: PlannerView,
+/** Lists the members of each approved stage with this kind of step, in order. Empty before approval. */
+export function listApprovedMembers(
+  { input, reached }: PlannerContext,
   kind: StepKind,
 ): readonly (readonly ReachedMember[])[] {
   return (input.approved?.stages ?? [])
@@ -94,7 +110,7 @@ export function approvedMembers(
     .map(({ steps }) => reached.filter(({ member }) => steps.some((step) => step.member === member)));
 }
 
-/** Count, schema, release word and, where they could be read, the names themselves. */
+/** Compares the API extension count, schema and version, and also the extension names if they could be read. */
 export function isSameBinary(a: MemberAssessment, b: MemberAssessment): boolean {
   if (a.installed === null || b.installed === null) return false;
   return (
@@ -110,7 +126,7 @@ function haveSameNames(a: InstalledCount, b: InstalledCount): boolean {
   return a.names.length === b.names.length && a.names.every((name, index) => name === b.names?.[index]);
 }
 
-export function commonBinary(members: readonly PlannedMember[]): CommonBinary | null {
+export function findCommonBinary(members: readonly PlannedMember[]): CommonBinary | null {
   const first = members[0];
   if (first === undefined || first.installed === null || first.version === null) return null;
   const { extensions, schema } = first.installed;
@@ -118,15 +134,18 @@ export function commonBinary(members: readonly PlannedMember[]): CommonBinary | 
   return { extensions, schema, version: first.version };
 }
 
-/** Pending rows are never written: they are a refusal of their own. Evacuated ones count, since LXD's out-of-date check reads them. */
-function staleRows(rows: ChosenRows | null, binary: CommonBinary | null): readonly NodeRow[] {
+/**
+ * Pending rows are never updated and cause their own refusal. Evacuated rows are included, because LXD's out-of-date
+ * check reads them.
+ */
+function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | null): readonly NodeRow[] {
   if (rows === null || binary === null) return [];
   return rows.rows.filter(
     (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > binary.extensions,
   );
 }
 
-function join(observation: ClusterObservation, assessment: MemberAssessment): PlannedMember {
-  const seen = observation.members.find((one) => one.member === assessment.member);
-  return { ...assessment, facts: assessment.reachable ? (seen?.facts ?? null) : null };
+function joinMemberFacts(observation: ClusterObservation, assessment: MemberAssessment): PlannedMember {
+  const observed = observation.members.find((one) => one.member === assessment.member);
+  return { ...assessment, facts: assessment.reachable ? (observed?.facts ?? null) : null };
 }

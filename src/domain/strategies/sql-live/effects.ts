@@ -1,39 +1,39 @@
-/** What a person has to know of `sql-live` before approving. */
-import { namesOf } from '../../diagnosis/text.ts';
+/** The impact of `sql-live`, as shown to approvers. */
+import { memberNames } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import type { OutageSays, WarningSays } from '../../message-params/plan.ts';
-import { untouched, warningsOf } from '../shared/effects.ts';
-import { livingAfterSql, requireWriter, wrongRows } from '../shared/live-rows.ts';
-import { inPhase, type PlannerView } from '../shared/view.ts';
+import type { DowntimeParams, PlanWarningParams } from '../../message-params/plan.ts';
+import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
+import { listOnlineAfterSql, requireLiveWriter, listIncorrectRows } from '../shared/live-rows.ts';
+import { inPhase, type PlannerContext } from '../shared/view.ts';
 
-export function effects(view: PlannerView): PlanEffects {
-  const rows = wrongRows(view).map(({ member: { member }, row, count }) => {
+export function buildSqlLiveEffects(context: PlannerContext): PlanEffects {
+  const rows = listIncorrectRows(context).map(({ member: { member }, row, count }) => {
     return { member, from: row.apiExtensions, to: count };
   });
   return {
-    outage: outageOf(view),
-    instances: untouched(view),
+    outage: buildDowntime(context),
+    instances: buildUntouchedInstances(context),
     instancesStopped: 0,
     irreversible: [{ code: 'live-rows', rows }],
     rollback: { code: 'live' },
-    warnings: [...comesNext(view), ...warningsOf(view)],
+    warnings: [...warnRemainingProblems(context), ...buildCommonWarnings(context)],
   };
 }
 
-function outageOf(view: PlannerView): OutageSays {
-  const back = livingAfterSql(view).filter(({ phase }) => phase !== 'serving');
+function buildDowntime(context: PlannerContext): DowntimeParams {
+  const recovered = listOnlineAfterSql(context).filter(({ phase }) => phase !== 'serving');
   return {
     code: 'live',
-    serving: namesOf(inPhase(view, 'serving')),
-    writer: requireWriter(view).member,
-    back: namesOf(back),
+    serving: memberNames(inPhase(context, 'serving')),
+    writer: requireLiveWriter(context).member,
+    back: memberNames(recovered),
   };
 }
 
-function comesNext(view: PlannerView): readonly WarningSays[] {
-  const stopped = inPhase(view, 'stopped');
+function warnRemainingProblems(context: PlannerContext): readonly PlanWarningParams[] {
+  const stopped = inPhase(context, 'stopped');
   return [
-    ...(view.binary === null ? [{ code: 'still-mixed' } as const] : []),
-    ...(stopped.length === 0 ? [] : [{ code: 'stay-stopped', members: namesOf(stopped) } as const]),
+    ...(context.binary === null ? [{ code: 'still-mixed' } as const] : []),
+    ...(stopped.length === 0 ? [] : [{ code: 'stay-stopped', members: memberNames(stopped) } as const]),
   ];
 }

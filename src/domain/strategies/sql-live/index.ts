@@ -1,17 +1,21 @@
-/** Correcting rows in the live database, where somebody serves. */
-import { sqlByHand } from '../shared/by-hand.ts';
+/**
+ * The `sql-live` strategy corrects the nodes table in the live database through one online member. It requires a
+ * quorum, at least one incorrect row, and a measured API extension count for that row. Mixed binaries are allowed,
+ * because each row gets the count of its own daemon.
+ */
+import { buildManualSql } from '../shared/by-hand.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
-import { effects } from './effects.ts';
-import { targets } from './targets.ts';
-import { stages } from './stages.ts';
+import { findSqlLiveBlockers } from './preconditions.ts';
+import { buildSqlLiveEffects } from './effects.ts';
+import { buildSqlLiveTargets } from './targets.ts';
+import { buildSqlLiveStages } from './stages.ts';
 
 export const sqlLive: StrategyRules = {
-  against,
-  mayBeChosen: () => true,
-  stages,
-  targets,
-  effects,
-  leavesServing: true,
-  byHand: sqlByHand,
+  findBlockers: findSqlLiveBlockers,
+  canAutoSelect: () => true,
+  stages: buildSqlLiveStages,
+  targets: buildSqlLiveTargets,
+  effects: buildSqlLiveEffects,
+  keepsMembersOnline: true,
+  manualCommands: buildManualSql,
 };

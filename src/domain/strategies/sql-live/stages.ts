@@ -1,13 +1,25 @@
-/** The rows are corrected through one member that serves. */
-import { awaitReady, backUp, liveSql, READY_S, runOf, SQL_LIFE_S, type StageDraft } from '../shared/drafts.ts';
-import { withHealing } from '../shared/healing.ts';
-import { liveStatements, livingAfterSql, requireWriter } from '../shared/live-rows.ts';
-import type { PlannerView } from '../shared/view.ts';
+/** The rows are corrected through one online member. */
+import {
+  buildAwaitReadyStage,
+  buildBackupStage,
+  buildLiveSqlStage,
+  READY_TIMEOUT_S,
+  getPlanRunId,
+  SQL_TTL_S,
+  type StageDraft,
+} from '../shared/drafts.ts';
+import { withHealingDisabled } from '../shared/healing.ts';
+import { buildLiveStatements, listOnlineAfterSql, requireLiveWriter } from '../shared/live-rows.ts';
+import type { PlannerContext } from '../shared/view.ts';
 
-export function stages(view: PlannerView): readonly StageDraft[] {
-  const run = runOf(view);
-  const writer = requireWriter(view);
-  const statements = liveStatements(view, SQL_LIFE_S);
-  const members = livingAfterSql(view);
-  return withHealing(view, [backUp(view, run, false), liveSql(writer, run, statements), awaitReady(members, READY_S)]);
+export function buildSqlLiveStages(context: PlannerContext): readonly StageDraft[] {
+  const run = getPlanRunId(context);
+  const writer = requireLiveWriter(context);
+  const statements = buildLiveStatements(context, SQL_TTL_S);
+  const members = listOnlineAfterSql(context);
+  return withHealingDisabled(context, [
+    buildBackupStage(context, run, false),
+    buildLiveSqlStage(writer, run, statements),
+    buildAwaitReadyStage(members, READY_TIMEOUT_S),
+  ]);
 }

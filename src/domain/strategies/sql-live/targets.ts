@@ -1,23 +1,23 @@
-/** Who comes back by the corrected rows, and with what. */
+/** The members that must be online after the rows are corrected, and their expected versions. */
 import type { MemberTarget } from '../../plan/baseline.ts';
-import { atSchema, type PlannedTargets } from '../shared/targets.ts';
-import { livingAfterSql, wrongRows } from '../shared/live-rows.ts';
-import type { PlannerView } from '../shared/view.ts';
+import { withCurrentSchema, type PlannedTargets } from '../shared/targets.ts';
+import { listOnlineAfterSql, listIncorrectRows } from '../shared/live-rows.ts';
+import type { PlannerContext } from '../shared/view.ts';
 
-export function targets(view: PlannerView): PlannedTargets {
-  return atSchema(view, correctedTargets(view));
+export function buildSqlLiveTargets(context: PlannerContext): PlannedTargets {
+  return withCurrentSchema(context, listCorrectedTargets(context));
 }
 
-/** Rows that are corrected have the one schema of the database, which the guards saw to. */
-function correctedTargets(view: PlannerView): readonly MemberTarget[] {
-  const { binary } = view;
+/** The guards ensure that every corrected row has the same schema version as the database. */
+function listCorrectedTargets(context: PlannerContext): readonly MemberTarget[] {
+  const { binary } = context;
   if (binary === null) {
-    return wrongRows(view).map(({ member: { member }, row, count }) => {
+    return listIncorrectRows(context).map(({ member: { member }, row, count }) => {
       return { member, rowId: row.id, extensions: count, schema: row.schema };
     });
   }
   const { extensions, schema } = binary;
-  return livingAfterSql(view).flatMap(({ member, row }) =>
+  return listOnlineAfterSql(context).flatMap(({ member, row }) =>
     row === null ? [] : [{ member, rowId: row.id, extensions, schema }],
   );
 }

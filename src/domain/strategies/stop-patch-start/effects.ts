@@ -1,25 +1,25 @@
-/** Whoever serves is without an API for a while, and with `--instances stop` without instances. */
-import { namesOf } from '../../diagnosis/text.ts';
+/** Online members lose their API temporarily. With `--instances stop`, their instances are shut down too. */
+import { memberNames } from '../../diagnosis/text.ts';
 import type { PlanEffects } from '../../plan/effects.ts';
-import type { InstancesSays } from '../../message-params/plan.ts';
-import { runningOn, warningsOf } from '../shared/effects.ts';
-import { patchEffects } from '../shared/patch-effects.ts';
-import { inPhase, type PlannerView } from '../shared/view.ts';
-import { instancesThatStop } from './preconditions.ts';
+import type { InstanceImpactParams } from '../../message-params/plan.ts';
+import { listRunningInstanceCounts, buildCommonWarnings } from '../shared/effects.ts';
+import { buildPatchEffects } from '../shared/patch-effects.ts';
+import { inPhase, type PlannerContext } from '../shared/view.ts';
+import { countInstancesToStop } from './preconditions.ts';
 
-export function effects(view: PlannerView): PlanEffects {
+export function buildStopPatchStartEffects(context: PlannerContext): PlanEffects {
   return {
-    outage: { code: 'restarted', serving: namesOf(inPhase(view, 'serving')), all: namesOf(view.reached) },
-    instances: restartedInstances(view),
-    instancesStopped: instancesThatStop(view) ?? 0,
-    ...patchEffects(view),
-    warnings: warningsOf(view, { isStopped: true }),
+    outage: { code: 'restarted', serving: memberNames(inPhase(context, 'serving')), all: memberNames(context.reached) },
+    instances: buildInstanceImpact(context),
+    instancesStopped: countInstancesToStop(context) ?? 0,
+    ...buildPatchEffects(context),
+    warnings: buildCommonWarnings(context, { isStopped: true }),
   };
 }
 
-function restartedInstances(view: PlannerView): InstancesSays {
-  const running = runningOn(view);
-  const stopped = instancesThatStop(view) ?? 0;
+function buildInstanceImpact(context: PlannerContext): InstanceImpactParams {
+  const running = listRunningInstanceCounts(context);
+  const stopped = countInstancesToStop(context) ?? 0;
   if (stopped === 0) return { code: 'kept', running };
-  return { code: 'shut-down', running, stopped, on: namesOf(inPhase(view, 'serving')) };
+  return { code: 'shut-down', running, stopped, on: memberNames(inPhase(context, 'serving')) };
 }

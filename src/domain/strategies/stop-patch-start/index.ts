@@ -1,17 +1,21 @@
-/** The classical runbook: stop every daemon, correct the rows by a file, start them together. */
-import { equalTargets } from '../shared/targets.ts';
+/**
+ * The `stop-patch-start` strategy follows the classic runbook: stop every daemon, write the patch file to all members,
+ * and start them together. Every daemon must be safe to stop. Online members lose their API temporarily. With
+ * `--instances stop`, their instances are shut down too and must be counted first.
+ */
+import { buildCommonBinaryTargets } from '../shared/targets.ts';
 import { inPhase } from '../shared/view.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
-import { effects } from './effects.ts';
-import { stages } from './stages.ts';
+import { findStopPatchStartBlockers } from './preconditions.ts';
+import { buildStopPatchStartEffects } from './effects.ts';
+import { buildStopPatchStartStages } from './stages.ts';
 
 export const stopPatchStart: StrategyRules = {
-  against,
-  /** Stopping a daemon is never chosen for somebody. */
-  mayBeChosen: (view) => inPhase(view, 'stopped').length === view.members.length,
-  heedsInstances: true,
-  stages,
-  targets: equalTargets,
-  effects,
+  findBlockers: findStopPatchStartBlockers,
+  /** Selected automatically only if all members are already stopped. Lockstep never stops a daemon unless asked to. */
+  canAutoSelect: (context) => inPhase(context, 'stopped').length === context.members.length,
+  canStopInstances: true,
+  stages: buildStopPatchStartStages,
+  targets: buildCommonBinaryTargets,
+  effects: buildStopPatchStartEffects,
 };

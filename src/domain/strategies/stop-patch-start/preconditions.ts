@@ -1,45 +1,48 @@
-/** Every daemon must be one that can be stopped, and the instances that stop with it must have been counted. */
-import { namesOf } from '../../diagnosis/text.ts';
-import { guardSelfHealing, reasonsAgainstPatch } from '../shared/guard-patch.ts';
-import { whereTrue, when, type Reason } from '../shared/reasons.ts';
-import { inPhase, type PlannerView } from '../shared/view.ts';
+/** Preconditions of `stop-patch-start`. */
+import { memberNames } from '../../diagnosis/text.ts';
+import { guardSelfHealing, findPatchBlockers } from '../shared/guard-patch.ts';
+import { refuseMembersIf, refuseIf, type Reason } from '../shared/reasons.ts';
+import { inPhase, type PlannerContext } from '../shared/view.ts';
 
-export function against(view: PlannerView): readonly Reason[] {
-  return reasonsAgainstPatch(view, guardStop);
+export function findStopPatchStartBlockers(context: PlannerContext): readonly Reason[] {
+  return findPatchBlockers(context, guardStop);
 }
 
-function guardStop(view: PlannerView): readonly Reason[] {
-  const living = inPhase(view, 'crash-looping', 'waiting');
+function guardStop(context: PlannerContext): readonly Reason[] {
+  const notReady = inPhase(context, 'crash-looping', 'waiting');
   return [
-    ...guardSelfHealing(view),
-    ...whereTrue(
-      living,
+    ...guardSelfHealing(context),
+    ...refuseMembersIf(
+      notReady,
       ({ facts }) => facts.stopKnowsCrashed !== true,
       'stop-unsafe',
       (members) => ({ of: 'stop-ends-lxcfs', members }),
     ),
-    ...guardInstances(view),
+    ...guardInstances(context),
   ];
 }
 
-/** Number of instances that `--instances stop` ends: those on serving members. Null when one could not be counted. */
-export function instancesThatStop(view: PlannerView): number | null {
-  if (view.input.instances === 'keep') return 0;
+/**
+ * Counts the instances that `--instances stop` shuts down, which are those on online members. Returns null if a
+ * member's count is unknown.
+ */
+export function countInstancesToStop(context: PlannerContext): number | null {
+  if (context.input.instances === 'keep') return 0;
   let total = 0;
-  for (const { instances } of inPhase(view, 'serving')) {
+  for (const { instances } of inPhase(context, 'serving')) {
     if (instances === null) return null;
     total += instances;
   }
   return total;
 }
 
-function guardInstances(view: PlannerView): readonly Reason[] {
-  const stops = instancesThatStop(view);
+function guardInstances(context: PlannerContext): readonly Reason[] {
+  const stops = countInstancesToStop(context);
   if (stops === null) return [{ code: 'probe-incomplete', says: { of: 'instances-uncounted' } }];
-  const { confirmStop } = view.input;
-  return when(stops > 0 && confirmStop !== stops && confirmStop !== 'at-approval', 'confirm-stop', {
+  const { confirmStop } = context.input;
+  return refuseIf(stops > 0 && confirmStop !== stops && confirmStop !== 'at-approval', 'confirm-stop', {
     of: 'confirm-stop',
-    members: namesOf(inPhase(view, 'serving')),
+    members: memberNames(inPhase(context, 'serving')),
     instances: stops,
   });
 }

@@ -1,17 +1,17 @@
-/** What a person has to know before a dead member's row is changed: above all what has to become of that member afterwards. */
-import { namesOf } from '../../diagnosis/text.ts';
-import type { GivenUp, PlanEffects } from '../../plan/effects.ts';
-import { runningOn, warningsOf } from '../shared/effects.ts';
-import { healingOf } from '../shared/healing.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { deadRowView, raises, requireDead } from './dead.ts';
+/** The impact of changing a dead member's row, including the required follow-up for that member. */
+import { memberNames } from '../../diagnosis/text.ts';
+import type { ExcludedMember, PlanEffects } from '../../plan/effects.ts';
+import { listRunningInstanceCounts, buildCommonWarnings } from '../shared/effects.ts';
+import { findHealingThreshold } from '../shared/healing.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { toSurvivorContext, raisesDeadRow, requireDeadMember } from './dead.ts';
 
-export function effects(whole: PlannerView): PlanEffects {
-  const view = deadRowView(whole);
-  const { member: dead, row, binary } = requireDead(view);
+export function buildUnblockDeadRowEffects(fullContext: PlannerContext): PlanEffects {
+  const context = toSurvivorContext(fullContext);
+  const { member: dead, row, binary } = requireDeadMember(context);
   return {
-    outage: { code: 'without-dead', down: namesOf(view.reached), dead },
-    instances: { code: 'untouched', running: runningOn(whole), dead },
+    outage: { code: 'without-dead', down: memberNames(context.reached), dead },
+    instances: { code: 'untouched', running: listRunningInstanceCounts(fullContext), dead },
     instancesStopped: 0,
     irreversible: [
       { code: 'dead-row', member: dead, from: row.apiExtensions, to: binary.extensions },
@@ -20,24 +20,24 @@ export function effects(whole: PlannerView): PlanEffects {
     rollback: { code: 'dead-row', dead },
     warnings: [
       { code: 'maybe-alive', dead },
-      ...(healingOf(view) === null ? [] : [{ code: 'healed-elsewhere', dead } as const]),
-      ...warningsOf(whole),
+      ...(findHealingThreshold(context) === null ? [] : [{ code: 'healed-elsewhere', dead } as const]),
+      ...buildCommonWarnings(fullContext),
     ],
   };
 }
 
-export function givenUpIn(whole: PlannerView): GivenUp {
-  const view = deadRowView(whole);
-  const { member, row, binary } = requireDead(view);
+export function buildExcludedMember(fullContext: PlannerContext): ExcludedMember {
+  const context = toSurvivorContext(fullContext);
+  const { member, row, binary } = requireDeadMember(context);
   return {
     member,
     rowId: row.id,
     extensions: binary.extensions,
     followUp: {
       code: 'remove-or-match',
-      living: namesOf(view.reached),
+      living: memberNames(context.reached),
       version: binary.version,
-      records: raises(view) ? null : row.apiExtensions,
+      records: raisesDeadRow(context) ? null : row.apiExtensions,
     },
   };
 }

@@ -1,16 +1,24 @@
-/** Break-glass: nobody serves because the row of one member that is gone differs from all others, and that row is changed. */
-import { equalTargets } from '../shared/targets.ts';
+/**
+ * The `unblock-dead-row` strategy (break-glass) applies when no member is online because one dead member's row in the
+ * nodes table differs from all others. It changes that row. The guards prove only that the row is the cause. Only an
+ * operator can know that the member will not return.
+ *
+ * The patch file is written to every surviving member. With one voter gone, the rest need each other for a majority,
+ * and a member without its own file could exit during another member's transaction. The members may apply the file at
+ * different times, and the statement's guard makes all but the first a no-op.
+ */
+import { buildCommonBinaryTargets } from '../shared/targets.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
-import { deadRowView } from './dead.ts';
-import { effects, givenUpIn } from './effects.ts';
-import { stages } from './stages.ts';
+import { findUnblockDeadRowBlockers } from './preconditions.ts';
+import { toSurvivorContext } from './dead.ts';
+import { buildUnblockDeadRowEffects, buildExcludedMember } from './effects.ts';
+import { buildUnblockDeadRowStages } from './stages.ts';
 
 export const unblockDeadRow: StrategyRules = {
-  against,
+  findBlockers: findUnblockDeadRowBlockers,
   isBreakGlass: true,
-  stages,
-  targets: (view) => equalTargets(deadRowView(view)),
-  effects,
-  givenUp: givenUpIn,
+  stages: buildUnblockDeadRowStages,
+  targets: (context) => buildCommonBinaryTargets(toSurvivorContext(context)),
+  effects: buildUnblockDeadRowEffects,
+  excludedMember: buildExcludedMember,
 };

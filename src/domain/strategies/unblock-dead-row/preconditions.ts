@@ -1,55 +1,58 @@
-/** What proves that the one row is the cause. It is a claim about the row and never about the member: that it will not come back only a person can know. */
-import { isSkewFailure, newestFatal, waitsFor } from '../../diagnosis/log.ts';
-import { namesOf } from '../../diagnosis/text.ts';
+/** Preconditions of `unblock-dead-row`. */
+import { isSkewFailure, findNewestFatal, getWaitReason } from '../../diagnosis/log.ts';
+import { memberNames } from '../../diagnosis/text.ts';
 import type { NodeRow } from '../../observation/observation.ts';
 import { guardFindings } from '../shared/guard-findings.ts';
 import { guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
-import { guardTrack, guardVersionsOfDeadRow, schemasOf } from '../shared/guard-versions.ts';
-import { notNow, whereTrue, when, withoutRepeats, type Reason } from '../shared/reasons.ts';
-import { inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
-import { deadRowView, findDead, raises } from './dead.ts';
+import { guardTrack, guardSurvivorVersions, getSchemaVersions } from '../shared/guard-versions.ts';
+import { notApplicable, refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../shared/view.ts';
+import { toSurvivorContext, findDeadMember, raisesDeadRow } from './dead.ts';
 
-/** Whoever was heard of by LXD within this is not dead, whatever SSH says. Three times LXD's own default patience. */
-const SILENT_MS = 60_000;
+/**
+ * A member with an LXD heartbeat within this time is not dead, even if SSH fails. The value is three times LXD's
+ * default offline threshold.
+ */
+const MIN_HEARTBEAT_AGE_MS = 60_000;
 
-export function against(whole: PlannerView): readonly Reason[] {
-  const view = deadRowView(whole);
-  const first = [...guardDead(view), ...guardNobodyServes(view)];
-  if (first.length > 0) return withoutRepeats(first);
-  const found = withoutRepeats([
-    ...guardMembers(view).filter(({ code }) => code !== 'member-unreachable'),
-    ...guardVersionsOfDeadRow(view),
-    ...guardSchemas(view),
-    ...(raises(view) ? [] : guardTrack(view)),
-    ...guardOtherRows(view),
-    ...guardCause(view),
-    ...guardHealth(view),
-    ...guardFindings(view, ['member-unreachable']),
+export function findUnblockDeadRowBlockers(fullContext: PlannerContext): readonly Reason[] {
+  const context = toSurvivorContext(fullContext);
+  const first = [...guardDead(context), ...guardNoneOnlineOrStopped(context)];
+  if (first.length > 0) return dedupeReasons(first);
+  const found = dedupeReasons([
+    ...guardMembers(context).filter(({ code }) => code !== 'member-unreachable'),
+    ...guardSurvivorVersions(context),
+    ...guardSchemas(context),
+    ...(raisesDeadRow(context) ? [] : guardTrack(context)),
+    ...guardOtherRows(context),
+    ...guardCause(context),
+    ...guardHealth(context),
+    ...guardFindings(context, ['member-unreachable']),
   ]);
-  return found.length > 0 ? found : guardOdd(view);
+  return found.length > 0 ? found : guardDeadRowDiffers(context);
 }
 
-function guardDead(view: PlannerView): readonly Reason[] {
-  const unreached = view.members.filter(({ facts }) => facts === null);
+function guardDead(context: PlannerContext): readonly Reason[] {
+  const unreached = context.members.filter(({ facts }) => facts === null);
   if (unreached.length === 0) return [{ code: 'member-not-dead', says: { of: 'all-answer' } }];
   if (unreached.length > 1) {
-    return [{ code: 'member-unreachable', says: { of: 'several-silent', members: namesOf(unreached) } }];
+    return [{ code: 'member-unreachable', says: { of: 'several-silent', members: memberNames(unreached) } }];
   }
   return [
-    ...whereTrue(
+    ...refuseMembersIf(
       unreached,
-      ({ member }) => !isSilent(view, member),
+      ({ member }) => !isHostDown(context, member),
       'member-not-dead',
       (members) => ({ of: 'host-answers', members }),
     ),
-    ...whereTrue(
+    ...refuseMembersIf(
       unreached,
-      ({ row }) => isHeardOf(view, row),
+      ({ row }) => hasRecentHeartbeat(context, row),
       'member-not-dead',
       (members) => ({ of: 'heard-of', members }),
     ),
-    ...whereTrue(
+    ...refuseMembersIf(
       unreached,
       ({ row }) => row?.heartbeatMs === null,
       'member-not-dead',
@@ -58,27 +61,30 @@ function guardDead(view: PlannerView): readonly Reason[] {
   ];
 }
 
-function isSilent(view: PlannerView, member: string): boolean {
-  const reach = view.input.observation.members.find((one) => one.member === member)?.reach.kind;
+function isHostDown(context: PlannerContext, member: string): boolean {
+  const reach = context.input.observation.members.find((one) => one.member === member)?.reach.kind;
   return reach === 'unreachable' || reach === 'timed-out';
 }
 
-function isHeardOf(view: PlannerView, row: NodeRow | null): boolean {
+function hasRecentHeartbeat(context: PlannerContext, row: NodeRow | null): boolean {
   const at = row?.heartbeatMs ?? null;
-  return at !== null && view.input.observation.endedAt - at < SILENT_MS;
+  return at !== null && context.input.observation.endedAt - at < MIN_HEARTBEAT_AGE_MS;
 }
 
-/** Where somebody serves there are gentler ways: removal through LXD itself, and the live database. */
-function guardNobodyServes(view: PlannerView): readonly Reason[] {
+/**
+ * Refuses if a member is online or stopped. With an online member there are safer options: removing the dead member
+ * through LXD, or live SQL.
+ */
+function guardNoneOnlineOrStopped(context: PlannerContext): readonly Reason[] {
   return [
-    ...whereTrue(
-      inPhase(view, 'serving'),
+    ...refuseMembersIf(
+      inPhase(context, 'serving'),
       () => true,
       'somebody-serves',
       (members) => ({ of: 'remove-instead', members }),
     ),
-    ...whereTrue(
-      inPhase(view, 'stopped'),
+    ...refuseMembersIf(
+      inPhase(context, 'stopped'),
       () => true,
       'nobody-crash-loops',
       (members) => ({ of: 'stopped-beside', members }),
@@ -86,53 +92,61 @@ function guardNobodyServes(view: PlannerView): readonly Reason[] {
   ];
 }
 
-function guardSchemas(view: PlannerView): readonly Reason[] {
-  const schemas = schemasOf(view);
+function guardSchemas(context: PlannerContext): readonly Reason[] {
+  const schemas = getSchemaVersions(context);
   if (schemas === null) return [];
   const { schema, database, highest } = schemas;
   return [
-    ...when(database === null, 'probe-incomplete', { of: 'schema-unread' }),
-    ...when(highest > schema, 'schema-newer', { of: 'anything-newer', schema: highest, known: schema }),
-    ...when(
-      highest <= schema && (database !== schema || view.rows?.rows.some((row) => row.schema !== schema) === true),
+    ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
+    ...refuseIf(highest > schema, 'schema-newer', { of: 'anything-newer', schema: highest, known: schema }),
+    ...refuseIf(
+      highest <= schema && (database !== schema || context.rows?.rows.some((row) => row.schema !== schema) === true),
       'schema-inconsistent',
       { of: 'schemas-differ', schema },
     ),
   ];
 }
 
-/** Their own rows are what a file of LXD's own or an upgrade of all puts right, not this. */
-function guardOtherRows(view: PlannerView): readonly Reason[] {
-  const extensions = view.binary?.extensions ?? null;
-  return whereTrue(
-    extensions === null ? [] : view.reached,
+/**
+ * Refuses if a surviving member's row is incorrect too. Those rows need a regular patch or an upgrade of all members
+ * instead.
+ */
+function guardOtherRows(context: PlannerContext): readonly Reason[] {
+  const extensions = context.binary?.extensions ?? null;
+  return refuseMembersIf(
+    extensions === null ? [] : context.reached,
     ({ row }) => row !== null && row.apiExtensions !== extensions,
     'several-odd-rows',
     (members) => ({ of: 'other-rows-odd', members }),
   );
 }
 
-/** Each of them has to say that another row holds it back, and in the direction in which the dead row differs. */
-function guardCause(view: PlannerView): readonly Reason[] {
-  const up = raises(view);
-  return whereTrue(
-    inPhase(view, 'crash-looping', 'waiting'),
-    (member) => !isHeldBack(member, up),
+/**
+ * Every surviving member must report that another row blocks it, in the direction in which the dead member's row
+ * differs.
+ */
+function guardCause(context: PlannerContext): readonly Reason[] {
+  const isRaising = raisesDeadRow(context);
+  return refuseMembersIf(
+    inPhase(context, 'crash-looping', 'waiting'),
+    (member) => !isBlockedByDeadRow(member, isRaising),
     'crash-loop-other-cause',
     (members) => ({ of: 'not-held-back', members }),
   );
 }
 
-function isHeldBack({ phase, facts, hasFix }: ReachedMember, up: boolean): boolean {
-  if (phase === 'crash-looping') return !up && isSkewFailure(newestFatal(facts));
-  return waitsFor(facts) === 'versions' && (up || hasFix === true);
+function isBlockedByDeadRow({ phase, facts, hasFix }: ReachedMember, isRaising: boolean): boolean {
+  if (phase === 'crash-looping') return !isRaising && isSkewFailure(findNewestFatal(facts));
+  return getWaitReason(facts) === 'versions' && (isRaising || hasFix === true);
 }
 
-function guardOdd(view: PlannerView): readonly Reason[] {
-  const dead = findDead(view);
-  if (dead === null || view.stale.length > 0) return [];
+function guardDeadRowDiffers(context: PlannerContext): readonly Reason[] {
+  const dead = findDeadMember(context);
+  if (dead === null || context.stale.length > 0) return [];
   const { member, row } = dead;
   return [
-    notNow(row.state === 'created' ? { of: 'row-fits', member } : { of: 'row-not-compared', member, state: row.state }),
+    notApplicable(
+      row.state === 'created' ? { of: 'row-fits', member } : { of: 'row-not-compared', member, state: row.state },
+    ),
   ];
 }

@@ -1,129 +1,142 @@
-/** What a person has to know before an upgrade. */
-import { namesOf } from '../../diagnosis/text.ts';
+/** The impact of an upgrade, as shown to approvers. */
+import { memberNames } from '../../diagnosis/text.ts';
 import type { PlanEffects, UpgradeFacts } from '../../plan/effects.ts';
-import type { Downtime, LastingSays, WarningSays } from '../../message-params/plan.ts';
-import { warningsOf, runningOn } from '../shared/effects.ts';
-import { heldByChange, type Move } from '../shared/move.ts';
-import type { PlannerView } from '../shared/view.ts';
-import { batchesOf, votersOf } from './order.ts';
-import { hostWarnings, losesHealing, lostExtensions, lostFeatures } from './preflight.ts';
-import { goesDown, needsHold, requireStaged, requireStagedMove, toHold } from './target.ts';
+import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../message-params/plan.ts';
+import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
+import { listStuckMembers, type VersionChange } from '../shared/move.ts';
+import type { PlannerContext } from '../shared/view.ts';
+import { planBatches, listVoters } from './order.ts';
+import { buildHostWarnings, losesHealing, listRemovedExtensions, listRemovedFeatures } from './preflight.ts';
+import { includesDowngrade, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
 
-export function effects(view: PlannerView): PlanEffects {
-  const move = requireStagedMove(view);
-  const { version, extensions } = move.target;
-  const held = heldByChange(move.moving);
-  const unheld = toHold(view);
-  const isOutdated = ({ code }: WarningSays): boolean =>
-    code === 'lower-refreshes' || (code === 'healing' && losesHealing(view));
+export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
+  const change = requireStagedChange(context);
+  const { version, extensions } = change.target;
+  const held = listStuckMembers(change.changing);
+  const unheld = listMembersToHold(context);
+  const isOutdated = ({ code }: PlanWarningParams): boolean =>
+    code === 'lower-refreshes' || (code === 'healing' && losesHealing(context));
   return {
     outage: {
       code: 'upgraded',
-      members: namesOf(move.moving.map(({ member }) => member)),
+      members: memberNames(change.changing.map(({ member }) => member)),
       to: { version, extensions },
-      order: batchesOf(view, move).map(namesOf),
-      downtime: downtimeOf(view, move),
+      order: planBatches(context, change).map(memberNames),
+      downtime: classifyDowntime(context, change),
     },
-    instances: { code: 'kept', running: runningOn(view) },
+    instances: { code: 'kept', running: listRunningInstanceCounts(context) },
     instancesStopped: 0,
-    irreversible: lasting(view, move),
-    rollback: { code: 'old-file', isSchemaRaised: raises(view, move), before: beforeOf(move) },
+    irreversible: listIrreversibleChanges(context, change),
+    rollback: {
+      code: 'old-file',
+      isSchemaRaised: raisesSchema(context, change),
+      before: listPreviousRevisions(change),
+    },
     warnings: [
-      ...hostWarnings(view),
-      ...holdEnds(view),
+      ...buildHostWarnings(context),
+      ...warnExpiringHolds(context),
       { code: 'store-closed' },
-      ...(held.length === 0 ? [] : [{ code: 'change-hangs', members: namesOf(held) } as const]),
-      ...(unheld.length === 0 ? [] : [{ code: 'hold-stays', members: namesOf(unheld) } as const]),
-      ...warningsOf(view, { heldFromNow: unheld }).filter((warning) => !isOutdated(warning)),
+      ...(held.length === 0 ? [] : [{ code: 'change-hangs', members: memberNames(held) } as const]),
+      ...(unheld.length === 0 ? [] : [{ code: 'hold-stays', members: memberNames(unheld) } as const]),
+      ...buildCommonWarnings(context, { heldFromNow: unheld }).filter((warning) => !isOutdated(warning)),
     ],
   };
 }
 
-export function upgradeFacts(view: PlannerView): UpgradeFacts {
-  const { target } = requireStagedMove(view);
-  const builds = view.reached.map((member) => {
+export function buildUpgradeFacts(context: PlannerContext): UpgradeFacts {
+  const { target } = requireStagedChange(context);
+  const builds = context.reached.map((member) => {
     const { revision, sha256 } = requireStaged(member);
     return { architecture: member.architecture ?? '', revision, sha256 };
   });
-  const channel = view.input.channel ?? null;
+  const channel = context.input.channel ?? null;
   return {
-    from: [...new Set(view.reached.flatMap(({ version }) => version ?? []))],
+    from: [...new Set(context.reached.flatMap(({ version }) => version ?? []))],
     version: target.version ?? '',
     builds: builds.filter(
       (one, at) => builds.findIndex(({ architecture }) => architecture === one.architecture) === at,
     ),
     extensions: {
-      before: Math.max(0, ...view.reached.map(({ installed }) => installed?.extensions ?? 0)),
+      before: Math.max(0, ...context.reached.map(({ installed }) => installed?.extensions ?? 0)),
       after: target.extensions,
     },
-    schema: { before: view.rows?.databaseSchema ?? 0, after: Math.max(view.rows?.databaseSchema ?? 0, target.schema) },
+    schema: {
+      before: context.rows?.databaseSchema ?? 0,
+      after: Math.max(context.rows?.databaseSchema ?? 0, target.schema),
+    },
     ...(channel === null ? {} : { channel }),
-    hold: needsHold(view),
-    afterwards: afterwardsOf(view),
+    hold: needsHold(context),
+    afterwards: predictSnapSettings(context),
   };
 }
 
-function afterwardsOf(view: PlannerView): NonNullable<UpgradeFacts['afterwards']> {
-  const held = toHold(view);
-  return view.reached.map((member) => ({
+function predictSnapSettings(context: PlannerContext): NonNullable<UpgradeFacts['afterwards']> {
+  const held = listMembersToHold(context);
+  return context.reached.map((member) => ({
     member: member.member,
-    channel: view.input.channel ?? member.facts.snap?.tracking ?? null,
+    channel: context.input.channel ?? member.facts.snap?.tracking ?? null,
     inCohort: member.facts.snap?.inCohort === true || member.facts.isCohortDue === true,
     held: member.facts.snap?.held === true || held.includes(member),
   }));
 }
 
-/** An operator's own hold is never replaced, even where it ends too early. */
-function holdEnds(view: PlannerView): readonly WarningSays[] {
-  const ending = view.reached.filter(
-    (one) => !toHold(view).includes(one) && typeof one.facts.snap?.heldUntil === 'number',
+/**
+ * Warns about an existing refresh hold that will expire. Lockstep never replaces an operator's own hold, even if it
+ * ends too early.
+ */
+function warnExpiringHolds(context: PlannerContext): readonly PlanWarningParams[] {
+  const expiring = context.reached.filter(
+    (one) => !listMembersToHold(context).includes(one) && typeof one.facts.snap?.heldUntil === 'number',
   );
-  if (ending.length === 0 || !needsHold(view)) return [];
-  const until = Math.min(...ending.map(({ facts }) => facts.snap?.heldUntil ?? Infinity));
-  return [{ code: 'hold-ends', members: namesOf(ending), until }];
+  if (expiring.length === 0 || !needsHold(context)) return [];
+  const until = Math.min(...expiring.map(({ facts }) => facts.snap?.heldUntil ?? Infinity));
+  return [{ code: 'hold-ends', members: memberNames(expiring), until }];
 }
 
-/** LXD only makes members wait for each other when their schema or their number of API extensions differs. */
-function downtimeOf(view: PlannerView, { target, moving, rowsNeed }: Move): Downtime {
-  if (rowsNeed === 'patch') return 'patch';
-  const keepsServing = view.reached.some(
+/**
+ * Classifies the expected downtime. LXD makes members wait for each other only if their schema or API extension count
+ * differs.
+ */
+function classifyDowntime(context: PlannerContext, { target, changing, rowFix }: VersionChange): DowntimeCause {
+  if (rowFix === 'patch') return 'patch';
+  const staysOnline = context.reached.some(
     ({ phase, installed }) =>
       phase === 'serving' && installed?.extensions === target.extensions && installed.schema === target.schema,
   );
-  if (keepsServing && votersOf(view).length >= 3) return 'none';
-  return moving.length === view.reached.length ? 'restart' : 'partial';
+  if (staysOnline && listVoters(context).length >= 3) return 'none';
+  return changing.length === context.reached.length ? 'restart' : 'partial';
 }
 
-function lasting(view: PlannerView, move: Move): readonly LastingSays[] {
-  const { target, above, rowsNeed } = move;
+function listIrreversibleChanges(context: PlannerContext, change: VersionChange): readonly IrreversibleParams[] {
+  const { target, rowsAhead, rowFix } = change;
   const to = { version: target.version, extensions: target.extensions };
   const local = Math.max(
     0,
-    ...view.reached.map(
+    ...context.reached.map(
       ({ facts, revision }) => facts.binaries.find((one) => one.revision === revision)?.localSchema ?? 0,
     ),
   );
-  const lost = goesDown(move) ? [] : lostExtensions(view);
+  const removedExtensions = includesDowngrade(change) ? [] : listRemovedExtensions(context);
   return [
-    ...lostFeatures(view),
-    ...(goesDown(move) ? [{ code: 'data', to } as const] : []),
-    ...(raises(view, move) ? [{ code: 'schema', schema: target.schema } as const] : []),
+    ...listRemovedFeatures(context),
+    ...(includesDowngrade(change) ? [{ code: 'data', to } as const] : []),
+    ...(raisesSchema(context, change) ? [{ code: 'schema', schema: target.schema } as const] : []),
     ...(local > 0 && (target.localSchema ?? 0) > local
       ? [{ code: 'local-schema', schema: target.localSchema ?? 0 } as const]
       : []),
-    ...(lost.length === 0 ? [] : [{ code: 'extensions-removed', names: lost } as const]),
-    ...(rowsNeed === 'none'
+    ...(removedExtensions.length === 0 ? [] : [{ code: 'extensions-removed', names: removedExtensions } as const]),
+    ...(rowFix === 'none'
       ? []
-      : [{ code: 'moved-rows', rows: above.map(({ name }) => name), to: target.extensions } as const]),
+      : [{ code: 'moved-rows', rows: rowsAhead.map(({ name }) => name), to: target.extensions } as const]),
   ];
 }
 
-function raises({ rows }: PlannerView, { target }: Move): boolean {
+function raisesSchema({ rows }: PlannerContext, { target }: VersionChange): boolean {
   return target.schema > (rows?.databaseSchema ?? 0);
 }
 
-function beforeOf({
-  moving,
-}: Move): readonly { member: ReturnType<typeof namesOf>[number]; revision: string | null }[] {
-  return moving.map(({ member: { member, revision } }) => ({ member, revision }));
+function listPreviousRevisions({
+  changing,
+}: VersionChange): readonly { member: ReturnType<typeof memberNames>[number]; revision: string | null }[] {
+  return changing.map(({ member: { member, revision } }) => ({ member, revision }));
 }

@@ -1,17 +1,17 @@
-/** The whole cluster to the LXD that lies ready on its members, as one act. */
-import { movedTargets } from '../shared/move.ts';
+/** The `upgrade` strategy moves the whole cluster to the LXD version that is staged on its members, in a single run. */
+import { buildVersionChangeTargets } from '../shared/move.ts';
 import type { StrategyRules } from '../strategy.ts';
-import { against } from './preconditions.ts';
-import { effects, upgradeFacts } from './effects.ts';
-import { stages } from './stages.ts';
-import { requireStagedMove } from './target.ts';
+import { findUpgradeBlockers } from './preconditions.ts';
+import { buildUpgradeEffects, buildUpgradeFacts } from './effects.ts';
+import { buildUpgradeStages } from './stages.ts';
+import { requireStagedChange } from './target.ts';
 
 export const upgrade: StrategyRules = {
-  against,
-  takesTarget: true,
-  isNoRecovery: true,
-  stages,
-  targets: (view) => movedTargets(view, requireStagedMove(view)),
-  effects,
-  upgrade: upgradeFacts,
+  findBlockers: findUpgradeBlockers,
+  acceptsTarget: true,
+  isNotRecovery: true,
+  stages: buildUpgradeStages,
+  targets: (context) => buildVersionChangeTargets(context, requireStagedChange(context)),
+  effects: buildUpgradeEffects,
+  upgrade: buildUpgradeFacts,
 };

@@ -1,39 +1,44 @@
 /**
- * The order of an upgrade. The API is down from the moment the last old LXD stops until the database accepts the new version, so that
- * member goes alone, and all others are back in the quorum before it stops.
+ * Determines the order in which members are upgraded. The API is down from when the last old LXD stops until the
+ * database accepts the new version. The last member is therefore upgraded alone, after all others have rejoined the
+ * quorum.
  */
-import type { Move } from '../shared/move.ts';
-import { approvedMembers, type PlannerView, type ReachedMember } from '../shared/view.ts';
+import type { VersionChange } from '../shared/move.ts';
+import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/view.ts';
 import type { RaftNode } from '../../observation/observation.ts';
 
-/** Members that are installed at the same time. */
-export type Batch = readonly ReachedMember[];
+/** Members that are upgraded at the same time. */
+export type UpgradeBatch = readonly ReachedMember[];
 
 /**
- * One member first, which shows that the new LXD starts; then the other non-voters together; then the voters, as many at a time as the
- * quorum can spare; then the leader; then the last voter. All at once where the new LXD crash-loops until the rows are patched: an
- * installed member then has no vote to give.
+ * Splits the members into batches: one canary that shows that the new LXD starts, then all other non-voters, then the
+ * voters in groups that the quorum can spare, then the leader, and finally the last voter. If the new LXD will
+ * crash-loop until the rows are patched, all members form one batch, because an upgraded member cannot vote anyway.
  *
- * The leader is not last, because LXD can panic on a waiting member that became leader only seconds before the upgrade completes, which
- * costs an election. It hands over to the first voter in raft order, so the voters go in that order.
+ * The leader is not last, because LXD can panic on a waiting member that became leader seconds before the upgrade
+ * completes, which costs an election. The leader hands over to the first voter in Raft order, so the voters are
+ * upgraded in that order.
  */
-export function batchesOf(view: PlannerView, { moving, rowsNeed }: Move): readonly Batch[] {
-  const members = moving.map(({ member }) => member);
-  if (rowsNeed === 'patch' || members.length < 2) return [members];
-  const voters = votersOf(view);
-  const spare = Math.floor((raftOf(view).filter(({ role }) => role === 'voter').length - 1) / 2);
+export function planBatches(context: PlannerContext, { changing, rowFix }: VersionChange): readonly UpgradeBatch[] {
+  const members = changing.map(({ member }) => member);
+  if (rowFix === 'patch' || members.length < 2) return [members];
+  const voters = listVoters(context);
+  const spare = Math.floor((getRaftNodes(context).filter(({ role }) => role === 'voter').length - 1) / 2);
   const size = Math.max(1, spare);
-  // The leader may change while the plan waits for its approval; that is no reason to ask for another one.
-  const approved = approvedMembers(view, 'install-staged');
+  // Keep the approved order if it is still safe. A leader change while the plan awaits approval should not require a
+  // new approval.
+  const approved = listApprovedMembers(context, 'install-staged');
   const isSame = approved.flat().length === members.length && approved.flat().every((one) => members.includes(one));
   if (isSame && approved.every((batch) => batch.filter((one) => voters.includes(one)).length <= size)) return approved;
 
-  const leader = members.filter((member) => member.phase === 'serving' && isLeader(view, member)).slice(0, 1);
-  const others = members.filter((member) => !leader.includes(member)).toSorted((a, b) => compare(view, voters, a, b));
-  // Without a voter to spare, nobody answers while the leader restarts: then it is the last one.
+  const leader = members.filter((member) => member.phase === 'serving' && isLeader(context, member)).slice(0, 1);
+  const others = members
+    .filter((member) => !leader.includes(member))
+    .toSorted((a, b) => compareUpgradeOrder(context, voters, a, b));
+  // If the quorum cannot spare a voter, the API is down while the leader restarts, so the leader is upgraded last.
   const last = spare < 1 && leader.length > 0 ? [] : others.slice(-1);
   const before = others.filter((member) => !last.includes(member));
-  const first = members.length === view.reached.length ? before.slice(0, 1) : [];
+  const first = members.length === context.reached.length ? before.slice(0, 1) : [];
   const middle = before.slice(first.length);
   const voting = middle.filter((member) => voters.includes(member));
   const groups = Array.from({ length: Math.ceil(voting.length / size) }, (_, at) =>
@@ -43,31 +48,36 @@ export function batchesOf(view: PlannerView, { moving, rowsNeed }: Move): readon
   return batches.filter((batch) => batch.length > 0);
 }
 
-/** Members that are down already go first, then non-voters, then voters in raft order. */
-function compare(view: PlannerView, voters: readonly ReachedMember[], a: ReachedMember, b: ReachedMember): number {
-  const rankOf = (member: ReachedMember): number =>
+/** Sorts members that are already down first, then non-voters, then voters in Raft order. */
+function compareUpgradeOrder(
+  context: PlannerContext,
+  voters: readonly ReachedMember[],
+  a: ReachedMember,
+  b: ReachedMember,
+): number {
+  const getRank = (member: ReachedMember): number =>
     2 * Number(member.phase === 'serving') + Number(voters.includes(member));
-  return rankOf(a) - rankOf(b) || (nodeOf(view, a)?.id ?? 0) - (nodeOf(view, b)?.id ?? 0);
+  return getRank(a) - getRank(b) || (findRaftNode(context, a)?.id ?? 0) - (findRaftNode(context, b)?.id ?? 0);
 }
 
-/** A member whose role is not known counts as a voter. */
-export function votersOf(view: PlannerView): readonly ReachedMember[] {
-  return view.reached.filter((member) => {
-    const role = nodeOf(view, member)?.role;
+/** Lists the voters. A member with an unknown role counts as a voter. */
+export function listVoters(context: PlannerContext): readonly ReachedMember[] {
+  return context.reached.filter((member) => {
+    const role = findRaftNode(context, member)?.role;
     return role !== 'stand-by' && role !== 'spare';
   });
 }
 
-function raftOf({ reached }: PlannerView): readonly RaftNode[] {
-  const read = reached.filter(({ facts }) => (facts.raft ?? []).length > 0);
-  return (read.find(({ phase }) => phase === 'serving') ?? read[0])?.facts.raft ?? [];
+function getRaftNodes({ reached }: PlannerContext): readonly RaftNode[] {
+  const withRaft = reached.filter(({ facts }) => (facts.raft ?? []).length > 0);
+  return (withRaft.find(({ phase }) => phase === 'serving') ?? withRaft[0])?.facts.raft ?? [];
 }
 
-function nodeOf(view: PlannerView, { facts }: ReachedMember): RaftNode | undefined {
-  return raftOf(view).find(({ address }) => address === facts.clusterAddress);
+function findRaftNode(context: PlannerContext, { facts }: ReachedMember): RaftNode | undefined {
+  return getRaftNodes(context).find(({ address }) => address === facts.clusterAddress);
 }
 
-function isLeader({ reached }: PlannerView, { member }: ReachedMember): boolean {
+function isLeader({ reached }: PlannerContext, { member }: ReachedMember): boolean {
   return reached.some(({ facts }) =>
     facts.clusterList?.some((entry) => entry.name === member && entry.isLeader === true),
   );

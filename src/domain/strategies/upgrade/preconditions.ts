@@ -1,114 +1,120 @@
 /**
- * What stands against an upgrade: anything that would stop it half way, known before the first member is changed. What has to be staged
- * for an answer comes last, so that nobody waits for a download that a known reason makes useless.
+ * Preconditions of an upgrade: everything that would stop it halfway and can be detected before the first member
+ * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
+ * already known to be blocked.
  */
-import { compareVersions, ltsSeriesBetween, trackOf } from '../../observation/release.ts';
+import { compareVersions, listLtsSeriesBetween, findTrack } from '../../observation/release.ts';
 import type { RefusalCode } from '../../plan/refusal.ts';
 import { guardFindings } from '../shared/guard-findings.ts';
 import { guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
 import { guardTargetSchema } from '../shared/guard-move.ts';
-import { guardCounts, guardLatent, guardRunning } from '../shared/guard-versions.ts';
-import type { Move } from '../shared/move.ts';
-import { whereTrue, when, withoutRepeats, type Reason } from '../shared/reasons.ts';
-import { inPhase, type PlannerView, type ReachedMember } from '../shared/view.ts';
-import { stagedMove } from './target.ts';
+import { guardCounts, guardLatentSkew, guardRunning } from '../shared/guard-versions.ts';
+import type { VersionChange } from '../shared/move.ts';
+import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../shared/view.ts';
+import { resolveStagedChange } from './target.ts';
 import { guardZfs } from './preflight.ts';
 
-/** LXD from here on does not start while a bucket lies on a member's own disk. */
-const NO_LOCAL_BUCKETS = '6.8';
+/** From this version on, LXD does not start if a storage bucket is on a member's local disk. */
+const FIRST_VERSION_WITHOUT_LOCAL_BUCKETS = '6.8';
 
-export function against(view: PlannerView): readonly Reason[] {
-  const anyway = againstAny(view);
-  const answer = stagedMove(view);
-  if (answer.kind === 'not-staged') {
-    const { members } = answer;
-    return withoutRepeats([
-      ...anyway,
-      ...(isThere(view) ? IN_STEP : [{ code: 'not-staged', says: { of: 'not-staged', members } } as const]),
+export function findUpgradeBlockers(context: PlannerContext): readonly Reason[] {
+  const general = findGeneralBlockers(context);
+  const result = resolveStagedChange(context);
+  if (result.kind === 'not-staged') {
+    const { members } = result;
+    return dedupeReasons([
+      ...general,
+      ...(allHaveRequestedRevision(context)
+        ? ALREADY_ON_TARGET
+        : [{ code: 'not-staged', says: { of: 'not-staged', members } } as const]),
     ]);
   }
-  if (answer.kind === 'differs') {
-    return withoutRepeats([
-      ...anyway,
-      { code: 'unknown-version', says: { of: 'staged-differs', members: answer.members } },
+  if (result.kind === 'differs') {
+    return dedupeReasons([
+      ...general,
+      { code: 'unknown-version', says: { of: 'staged-differs', members: result.members } },
     ]);
   }
-  const { move } = answer;
-  return withoutRepeats([
-    ...anyway,
-    ...(move.moving.length === 0 ? IN_STEP : []),
-    ...guardStaged(view),
-    ...guardZfs(view),
-    ...guardTargetSchema(view, move),
-    ...guardTracks(view, move),
-    ...guardBuckets(view, move),
-    ...when(move.rowsNeed !== 'none' && move.target.hasFix === null, 'unknown-version', { of: 'fix-unknown' }),
-    ...when(move.rowsNeed === 'stuck', 'somebody-serves', { of: 'rows-stuck' }),
+  const { change } = result;
+  return dedupeReasons([
+    ...general,
+    ...(change.changing.length === 0 ? ALREADY_ON_TARGET : []),
+    ...guardStaged(context),
+    ...guardZfs(context),
+    ...guardTargetSchema(context, change),
+    ...guardTracks(context, change),
+    ...guardBuckets(context, change),
+    ...refuseIf(change.rowFix !== 'none' && change.target.hasFix === null, 'unknown-version', { of: 'fix-unknown' }),
+    ...refuseIf(change.rowFix === 'stuck', 'somebody-serves', { of: 'rows-stuck' }),
   ]);
 }
 
-const IN_STEP: readonly Reason[] = [{ code: 'in-step', says: { of: 'build-already' } }];
+const ALREADY_ON_TARGET: readonly Reason[] = [{ code: 'in-step', says: { of: 'build-already' } }];
 
-/** What speaks against any change of a member that fails, but not against taking it back. */
-const OF_A_FAILURE: ReadonlySet<RefusalCode> = new Set(['recover-first', 'crash-loop-other-cause']);
+/** Refusals that block changes to a failing member, but do not block rolling it back. */
+const IGNORED_FOR_ROLLBACK: ReadonlySet<RefusalCode> = new Set(['recover-first', 'crash-loop-other-cause']);
 
 /**
- * Where the new LXD fails on the first member while the others serve with the old one, that is what it goes back to. Its own failure is no
- * reason against that.
+ * Whether the request rolls back a failed upgrade: the new LXD is crash-looping on some members, and the target is the
+ * version that the online members still run. The crash loop must not block that rollback.
  */
-function isWayBack(view: PlannerView): boolean {
-  const isThat = ({ revision, version }: ReachedMember): boolean =>
-    view.input.to === revision || view.input.to === version;
-  const serving = inPhase(view, 'serving');
-  const failing = inPhase(view, 'crash-looping');
-  return serving.length > 0 && failing.length > 0 && serving.every(isThat) && !failing.some(isThat);
+function isFailedUpgradeRollback(context: PlannerContext): boolean {
+  const hasTarget = ({ revision, version }: ReachedMember): boolean =>
+    context.input.to === revision || context.input.to === version;
+  const serving = inPhase(context, 'serving');
+  const failing = inPhase(context, 'crash-looping');
+  return serving.length > 0 && failing.length > 0 && serving.every(hasTarget) && !failing.some(hasTarget);
 }
 
-/** Members that wait for the others are in the middle of one. */
-function againstAny(view: PlannerView): readonly Reason[] {
-  const down = inPhase(view, 'stopped', 'crash-looping');
-  const isExpected = isWayBack(view);
+/**
+ * Returns the blockers that apply regardless of the target. Waiting members are allowed, because they are in the middle
+ * of an upgrade.
+ */
+function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
+  const down = inPhase(context, 'stopped', 'crash-looping');
+  const isExpected = isFailedUpgradeRollback(context);
   const reasons = [
-    ...guardMembers(view),
-    ...whereTrue(
+    ...guardMembers(context),
+    ...refuseMembersIf(
       down,
       () => true,
       'recover-first',
       (members) => ({ of: 'not-up', members }),
     ),
-    ...guardLatent(view),
-    ...guardCounts(view),
-    ...guardRunning(view),
-    ...guardHealth(view),
-    ...guardFindings(view, ['mixed-binaries', 'same-count-different-version']),
+    ...guardLatentSkew(context),
+    ...guardCounts(context),
+    ...guardRunning(context),
+    ...guardHealth(context),
+    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
   ];
-  return reasons.filter(({ code }) => !isExpected || !OF_A_FAILURE.has(code));
+  return reasons.filter(({ code }) => !isExpected || !IGNORED_FOR_ROLLBACK.has(code));
 }
 
-/** A revision that was asked for and that everybody has needs no staging. */
-function isThere({ input, reached }: PlannerView): boolean {
+/** Whether every member already has the requested revision, in which case nothing needs to be staged. */
+function allHaveRequestedRevision({ input, reached }: PlannerContext): boolean {
   return reached.length > 0 && reached.every(({ revision }) => revision !== null && revision === input.to);
 }
 
-function guardStaged(view: PlannerView): readonly Reason[] {
-  const now = view.input.observation.endedAt;
-  const first = view.reached[0]?.facts.staged;
+function guardStaged(context: PlannerContext): readonly Reason[] {
+  const now = context.input.observation.endedAt;
+  const first = context.reached[0]?.facts.staged;
   return [
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.staged?.hasBase === false,
       'base-missing',
       (members) => ({ of: 'base-missing', members, base: first?.base ?? '?' }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => facts.staged?.isSnapdTooOld === true,
       'snapd-too-old',
       (members) => ({ of: 'snapd-too-old', members, wanted: first?.snapdWanted ?? '?' }),
     ),
-    ...whereTrue(
-      view.reached,
+    ...refuseMembersIf(
+      context.reached,
       ({ facts }) => (facts.staged?.certificateUntil ?? Infinity) <= now,
       'certificate-expired',
       (members) => ({ of: 'certificate-expired', members }),
@@ -116,34 +122,40 @@ function guardStaged(view: PlannerView): readonly Reason[] {
   ];
 }
 
-function guardBuckets({ reached }: PlannerView, { target }: Move): readonly Reason[] {
+function guardBuckets({ reached }: PlannerContext, { target }: VersionChange): readonly Reason[] {
   const version = target.version ?? '';
   const buckets = Math.max(0, ...reached.map(({ facts }) => facts.staged?.localBuckets ?? 0));
-  const refuses = compareVersions(version, NO_LOCAL_BUCKETS) >= 0;
+  const refuses = compareVersions(version, FIRST_VERSION_WITHOUT_LOCAL_BUCKETS) >= 0;
   if (refuses && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
     return [{ code: 'probe-incomplete', says: { of: 'buckets-unread' } }];
   }
-  return when(refuses && buckets > 0, 'local-buckets', { of: 'local-buckets', buckets, version });
+  return refuseIf(refuses && buckets > 0, 'local-buckets', { of: 'local-buckets', buckets, version });
 }
 
-/** Up, one track after the other; down only inside one LTS track. Of a track that no table knows nothing is said. */
-function guardTracks(view: PlannerView, { target, moving }: Move): readonly Reason[] {
-  const { releases } = view.input;
-  const highest = view.reached.toSorted((a, b) => (b.installed?.extensions ?? 0) - (a.installed?.extensions ?? 0))[0];
+/**
+ * An upgrade cannot skip an LTS track, and a downgrade must stay within one LTS track. Tracks that are missing from the
+ * release table are not checked.
+ */
+function guardTracks(context: PlannerContext, { target, changing }: VersionChange): readonly Reason[] {
+  const { releases } = context.input;
+  const highest = context.reached.toSorted(
+    (a, b) => (b.installed?.extensions ?? 0) - (a.installed?.extensions ?? 0),
+  )[0];
   const from = highest?.version ?? null;
-  const track = from === null ? null : trackOf(releases, from);
+  const track = from === null ? null : findTrack(releases, from);
   if (from === null || track === null || target.series === null) return [];
   const to = target.version ?? target.series;
   if ((highest?.installed?.extensions ?? 0) > target.extensions) {
-    // Whoever waits or fails beside others that serve has never served with the higher one: it can go back anywhere.
-    const served = moving.some(
+    // A member that is waiting or crash-looping has never been online with the newer version, so it can be downgraded
+    // to any track.
+    const wasOnlineWithNewer = changing.some(
       ({ member }) => member.phase === 'serving' && (member.installed?.extensions ?? 0) > target.extensions,
     );
     const isInside = track.series === target.series && track.lts && target.lts;
-    return when(served && !isInside, 'crossing-tracks', { of: 'cannot-go-lower', from, to });
+    return refuseIf(wasOnlineWithNewer && !isInside, 'crossing-tracks', { of: 'cannot-go-lower', from, to });
   }
-  const between = ltsSeriesBetween(releases, track.series, target.series);
-  return when(between.length > 0, 'crossing-tracks', {
+  const between = listLtsSeriesBetween(releases, track.series, target.series);
+  return refuseIf(between.length > 0, 'crossing-tracks', {
     of: 'tracks-skipped',
     from: track.series,
     to: target.series,

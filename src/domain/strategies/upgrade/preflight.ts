@@ -1,31 +1,32 @@
-/** What the staged snap needs of the hosts, and what it drops, compared with what the cluster has and uses. */
-import { namesOf } from '../../diagnosis/text.ts';
+/** Compares the staged snap's host requirements and removed features with what the cluster has and uses. */
+import { memberNames } from '../../diagnosis/text.ts';
 import { compareVersions } from '../../observation/release.ts';
-import type { LastingSays, WarningSays } from '../../message-params/plan.ts';
+import type { IrreversibleParams, PlanWarningParams } from '../../message-params/plan.ts';
 import { groupBy } from '../shared/builds.ts';
-import { healingOf } from '../shared/healing.ts';
+import { findHealingThreshold } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';
-import type { PlannerView, ReachedMember } from '../shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../shared/view.ts';
 import { requireStaged } from './target.ts';
 
 /**
- * The snap picks its ZFS tools by the version of the loaded module. Without them a pool is unavailable, and a data patch that loads it stops
- * every start, after the schema was raised. The first member cannot show that: it only waits.
+ * Refuses if the staged snap has no ZFS tools for a member's loaded kernel module. ZFS pools would be unavailable, and
+ * a data patch that loads such a pool would fail every LXD start after the schema has already been upgraded. The canary
+ * member cannot reveal this, because it only waits for the others.
  */
-export function guardZfs({ reached }: PlannerView): readonly Reason[] {
+export function guardZfs({ reached }: PlannerContext): readonly Reason[] {
   const counts = reached.flatMap((member) => requireStaged(member).zfs.pools ?? []);
   const lacking = reached.filter((member) => !hasZfsTools(member));
   if (counts.length === 0) {
-    const members = namesOf(lacking.filter((member) => moduleOf(member) !== null));
+    const members = memberNames(lacking.filter((member) => getZfsModuleVersion(member) !== null));
     return members.length === 0 ? [] : [{ code: 'probe-incomplete', says: { of: 'zfs-unread', members } }];
   }
   if (Math.max(...counts) === 0) return [];
-  return groupBy(lacking, (member) => moduleOf(member) ?? '').map(([, group]) => ({
+  return groupBy(lacking, (member) => getZfsModuleVersion(member) ?? '').map(([, group]) => ({
     code: 'zfs-unsupported',
     says: {
       of: 'zfs-unsupported',
-      members: namesOf(group),
-      module: moduleOf(group[0]),
+      members: memberNames(group),
+      module: getZfsModuleVersion(group[0]),
       tools: requireStaged(group[0]).zfs.tools,
     },
   }));
@@ -33,16 +34,16 @@ export function guardZfs({ reached }: PlannerView): readonly Reason[] {
 
 function hasZfsTools(member: ReachedMember): boolean {
   const { tools, isExternal } = requireStaged(member).zfs;
-  return isExternal || tools.includes(moduleOf(member) ?? '');
+  return isExternal || tools.includes(getZfsModuleVersion(member) ?? '');
 }
 
-/** `2.1` */
-function moduleOf(member: ReachedMember): string | null {
+/** Returns the major and minor version of the loaded ZFS module, such as `2.1`. */
+function getZfsModuleVersion(member: ReachedMember): string | null {
   return /^\d+\.\d+/.exec(requireStaged(member).zfs.module ?? '')?.[0] ?? null;
 }
 
-/** LXD says that an older kernel "should also work to some degree", so it is no refusal. */
-export function hostWarnings({ reached }: PlannerView): readonly WarningSays[] {
+/** An old kernel is only a warning, because LXD documents that older kernels "should also work to some degree". */
+export function buildHostWarnings({ reached }: PlannerContext): readonly PlanWarningParams[] {
   const old = reached.filter((member) => {
     const { kernel, kernelWanted } = requireStaged(member);
     return kernel !== null && kernelWanted !== null && compareVersions(kernel, kernelWanted) < 0;
@@ -50,32 +51,37 @@ export function hostWarnings({ reached }: PlannerView): readonly WarningSays[] {
   const wanted = old[0] === undefined ? null : requireStaged(old[0]).kernelWanted;
   const snaps = [...new Set(reached.flatMap((member) => requireStaged(member).companions))];
   return [
-    ...(wanted === null ? [] : [{ code: 'kernel-old', members: namesOf(old), wanted } as const]),
+    ...(wanted === null ? [] : [{ code: 'kernel-old', members: memberNames(old), wanted } as const]),
     ...(snaps.length === 0 ? [] : [{ code: 'microcloud', snaps } as const]),
   ];
 }
 
-/** API extensions that a member has now and the staged LXD lacks; empty where the names could not be read. */
-export function lostExtensions({ reached }: PlannerView): readonly string[] {
-  const lost = reached.flatMap((member) => {
+/**
+ * Lists the API extensions that a member currently has and the staged LXD lacks. Empty if the names could not be read.
+ */
+export function listRemovedExtensions({ reached }: PlannerContext): readonly string[] {
+  const removed = reached.flatMap((member) => {
     const { revision } = requireStaged(member);
     const staged = new Set(member.facts.binaries.find((one) => one.revision === revision)?.names ?? []);
     return staged.size === 0 ? [] : (member.installed?.names ?? []).filter((name) => !staged.has(name));
   });
-  return [...new Set(lost)];
+  return [...new Set(removed)];
 }
 
-export function losesHealing(view: PlannerView): boolean {
-  return healingOf(view) !== null && lostExtensions(view).includes('cluster_healing');
+export function losesHealing(context: PlannerContext): boolean {
+  return findHealingThreshold(context) !== null && listRemovedExtensions(context).includes('cluster_healing');
 }
 
-/** Lost extensions whose use the database shows. An unknown count is reported as well. */
-export function lostFeatures(view: PlannerView): readonly LastingSays[] {
-  const counts = view.reached.flatMap((member) => requireStaged(member).nvidiaRuntimeUses ?? []);
+/**
+ * Lists removed features that the cluster uses according to its database. A feature is also reported if its usage is
+ * unknown.
+ */
+export function listRemovedFeatures(context: PlannerContext): readonly IrreversibleParams[] {
+  const counts = context.reached.flatMap((member) => requireStaged(member).nvidiaRuntimeUses ?? []);
   const uses = counts.length === 0 ? null : Math.max(...counts);
-  const losesNvidia = uses !== 0 && lostExtensions(view).includes('nvidia_runtime');
+  const losesNvidia = uses !== 0 && listRemovedExtensions(context).includes('nvidia_runtime');
   return [
-    ...(losesHealing(view) ? [{ code: 'healing-removed' } as const] : []),
+    ...(losesHealing(context) ? [{ code: 'healing-removed' } as const] : []),
     ...(losesNvidia ? [{ code: 'nvidia-removed', uses } as const] : []),
   ];
 }

@@ -1,94 +1,117 @@
-/** The stages of an upgrade: everything is prepared everywhere first, then the members are installed batch by batch. */
-import { backUp, runOf, type StageDraft } from '../shared/drafts.ts';
-import { withHealing } from '../shared/healing.ts';
-import { heldByChange, type Move } from '../shared/move.ts';
-import { rowStages } from '../shared/move-stages.ts';
-import type { PlannerView, ReachedMember } from '../shared/view.ts';
-import { type Batch, batchesOf } from './order.ts';
+/** The stages of an upgrade: prepare all members first, then install the new snap batch by batch. */
+import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/drafts.ts';
+import { withHealingDisabled } from '../shared/healing.ts';
+import { listStuckMembers, type VersionChange } from '../shared/move.ts';
+import { buildRowFixStages } from '../shared/move-stages.ts';
+import type { PlannerContext, ReachedMember } from '../shared/view.ts';
+import { type UpgradeBatch, planBatches } from './order.ts';
 import { losesHealing } from './preflight.ts';
-import { requireStaged, requireStagedMove, toHold } from './target.ts';
+import { requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
 
-/** Waits in s. Somebody's `lxc list` is over in a moment, their shell in an instance is not. */
-const SESSION_S = 60;
-const END_CHANGE_S = 420;
-/** snapd stops LXD, for which an old daemon may need 320 s, copies and writes profiles; all of it on a busy host. */
-const INSTALL_S = 900;
-/** So long an installed member has to start answering steadily. */
-const CHECK_S = 60;
-/** The last one raises the schema and applies data patches before it serves. */
-const READY_S = 600;
+/**
+ * Timeout for open `lxc` sessions to end, in seconds. A command such as `lxc list` finishes quickly, but a shell in an
+ * instance may not.
+ */
+const SESSION_TIMEOUT_S = 60;
+const END_CHANGE_TIMEOUT_S = 420;
+/**
+ * Allows a busy host to stop LXD (up to 320 s for an old daemon), copy the snap's data and write its security profiles.
+ */
+const INSTALL_TIMEOUT_S = 900;
+/** How long an upgraded member has to start responding consistently, in seconds. */
+const CHECK_TIMEOUT_S = 60;
+/** The last member upgrades the schema and applies data patches before it comes online. */
+const UPGRADE_READY_TIMEOUT_S = 600;
 /** LXD retries an unavailable pool or network once a minute. */
-const RESOURCES_S = 75;
-const TIDY_S = 300;
+const RESOURCES_TIMEOUT_S = 75;
+const CLEANUP_TIMEOUT_S = 300;
 
-export function stages(view: PlannerView): readonly StageDraft[] {
-  const move = requireStagedMove(view);
-  const run = runOf(view);
-  const { channel } = view.input;
-  const drafts = withHealing(view, [
-    backUp(view, run, false),
+export function buildUpgradeStages(context: PlannerContext): readonly StageDraft[] {
+  const change = requireStagedChange(context);
+  const run = getPlanRunId(context);
+  const { channel } = context.input;
+  const drafts = withHealingDisabled(context, [
+    buildBackupStage(context, run, false),
     {
-      members: heldByChange(move.moving),
-      callFor: (member) => ({ kind: 'end-change', revision: requireStaged(member).revision, waitS: END_CHANGE_S }),
+      members: listStuckMembers(change.changing),
+      paramsFor: (member) => ({
+        kind: 'end-change',
+        revision: requireStaged(member).revision,
+        waitS: END_CHANGE_TIMEOUT_S,
+      }),
     },
-    checkStaged(view.reached),
+    buildCheckStagedStage(context.reached),
     {
-      members: view.reached,
-      callFor: (member) => ({
+      members: context.reached,
+      paramsFor: (member) => ({
         kind: 'prepare-upgrade',
         member: member.member,
         revision: requireStaged(member).revision,
         ...(typeof channel === 'string' ? { channel } : {}),
       }),
     },
-    { members: toHold(view), callFor: () => ({ kind: 'hold-refreshes' }) },
-    ...installStages(batchesOf(view, move), move),
-    ...rowStages(view, move, run, { kind: 'await-ready', waitS: READY_S, timed: true }),
-    { members: view.reached, callFor: ({ member }) => ({ kind: 'check-resources', member, waitS: RESOURCES_S }) },
+    { members: listMembersToHold(context), paramsFor: () => ({ kind: 'hold-refreshes' }) },
+    ...buildBatchStages(planBatches(context, change), change),
+    ...buildRowFixStages(context, change, run, { kind: 'await-ready', waitS: UPGRADE_READY_TIMEOUT_S, timed: true }),
     {
-      members: view.reached,
-      callFor: (member) => ({ kind: 'tidy-upgrade', revision: requireStaged(member).revision, waitS: TIDY_S }),
+      members: context.reached,
+      paramsFor: ({ member }) => ({ kind: 'check-resources', member, waitS: RESOURCES_TIMEOUT_S }),
+    },
+    {
+      members: context.reached,
+      paramsFor: (member) => ({
+        kind: 'tidy-upgrade',
+        revision: requireStaged(member).revision,
+        waitS: CLEANUP_TIMEOUT_S,
+      }),
       after: 'verify',
     },
   ]);
-  const isRestoring = ({ members: [first], callFor }: StageDraft): boolean =>
-    first !== undefined && callFor(first).kind === 'healing-back';
-  return losesHealing(view) ? drafts.filter((draft) => !isRestoring(draft)) : drafts;
+  const isRestoring = ({ members: [first], paramsFor }: StageDraft): boolean =>
+    first !== undefined && paramsFor(first).kind === 'healing-back';
+  return losesHealing(context) ? drafts.filter((draft) => !isRestoring(draft)) : drafts;
 }
 
-/** After the first batch, sessions are checked again on all others: one that is opened meanwhile would stop the upgrade further on. */
-function installStages(batches: readonly Batch[], move: Move): readonly StageDraft[] {
-  return batches.flatMap((members, at) => {
-    const rest = batches.slice(at + 1).flat();
+/**
+ * After the first batch, the remaining members are checked again for open `lxc` sessions, which would otherwise stop
+ * the upgrade at a later batch.
+ */
+function buildBatchStages(batches: readonly UpgradeBatch[], change: VersionChange): readonly StageDraft[] {
+  return batches.flatMap((members, index) => {
+    const rest = batches.slice(index + 1).flat();
     return [
-      install(members, move),
+      buildInstallStage(members, change),
       {
         members: rest.length === 0 ? [] : members,
-        callFor: (member) => ({ kind: 'check-upgraded', revision: requireStaged(member).revision, waitS: CHECK_S }),
+        paramsFor: (member) => ({
+          kind: 'check-upgraded',
+          revision: requireStaged(member).revision,
+          waitS: CHECK_TIMEOUT_S,
+        }),
       },
-      checkStaged(at === 0 && rest.length > 1 ? rest : []),
+      buildCheckStagedStage(index === 0 && rest.length > 1 ? rest : []),
     ];
   });
 }
 
-function checkStaged(members: readonly ReachedMember[]): StageDraft {
+function buildCheckStagedStage(members: readonly ReachedMember[]): StageDraft {
   return {
     members,
-    callFor: (member) => {
+    paramsFor: (member) => {
       const { revision, sha256 } = requireStaged(member);
-      return { kind: 'check-staged', revision, sha256, waitS: SESSION_S };
+      return { kind: 'check-staged', revision, sha256, waitS: SESSION_TIMEOUT_S };
     },
   };
 }
 
-function install(members: Batch, { rowsNeed }: Move): StageDraft {
+function buildInstallStage(members: UpgradeBatch, { rowFix }: VersionChange): StageDraft {
   return {
     members,
-    callFor: (member) => ({
+    paramsFor: (member) => ({
       kind: 'install-staged',
       revision: requireStaged(member).revision,
-      waitS: INSTALL_S,
-      ...(rowsNeed === 'patch' ? { settles: true } : {}),
+      waitS: INSTALL_TIMEOUT_S,
+      ...(rowFix === 'patch' ? { settles: true } : {}),
     }),
   };
 }

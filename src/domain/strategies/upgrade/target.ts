@@ -1,71 +1,80 @@
-/** The build that lies ready on the members: one file for each architecture, measured there. */
+/**
+ * Resolves the upgrade target from the snap files that are staged on the members. There is one file per architecture,
+ * measured on the member.
+ */
 import type { MemberName } from '../../common/ids.ts';
-import { moveTo, type Move } from '../shared/move.ts';
-import { asTarget, type Found } from '../shared/target-build.ts';
+import { buildVersionChange, type VersionChange } from '../shared/move.ts';
+import { toTargetBuild, type AvailableBuild } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';
-import type { PlannerView, ReachedMember } from '../shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../shared/view.ts';
 
-type Staged = NonNullable<ReachedMember['facts']['staged']>;
+type StagedSnapFacts = NonNullable<ReachedMember['facts']['staged']>;
 
-export type StagedAnswer =
-  | { readonly kind: 'move'; readonly move: Move }
-  /** Nothing, or something else than was asked for. */
+export type StagedChangeResult =
+  | { readonly kind: 'move'; readonly change: VersionChange }
+  /** These members have no staged snap, or a different one than was requested. */
   | { readonly kind: 'not-staged'; readonly members: readonly MemberName[] }
   | { readonly kind: 'differs'; readonly members: readonly MemberName[] };
 
-export function stagedMove(view: PlannerView): StagedAnswer {
-  const { input, reached } = view;
+export function resolveStagedChange(context: PlannerContext): StagedChangeResult {
+  const { input, reached } = context;
   const to = input.to ?? null;
-  const found = reached.flatMap((member) => foundOn(member, to));
-  const lacking = reached.filter((member) => foundOn(member, to).length === 0);
+  const found = reached.flatMap((member) => findStagedBuild(member, to));
+  const lacking = reached.filter((member) => findStagedBuild(member, to).length === 0);
   if (lacking.length > 0 || found.length === 0) {
     return { kind: 'not-staged', members: lacking.map(({ member }) => member) };
   }
   const files = groupBy(reached, ({ architecture, facts }) => `${architecture ?? ''} ${facts.staged?.sha256 ?? ''}`);
   const architectures = new Set(reached.map(({ architecture }) => architecture));
-  const answer = files.length > architectures.size ? null : asTarget(view, found);
-  if (answer?.kind !== 'target') return { kind: 'differs', members: reached.map(({ member }) => member) };
-  return { kind: 'move', move: moveTo(view, answer.target) };
+  const result = files.length > architectures.size ? null : toTargetBuild(context, found);
+  if (result?.kind !== 'target') return { kind: 'differs', members: reached.map(({ member }) => member) };
+  return { kind: 'move', change: buildVersionChange(context, result.target) };
 }
 
-export function requireStagedMove(view: PlannerView): Move {
-  const answer = stagedMove(view);
-  if (answer.kind !== 'move') throw new Error(`an upgrade was planned with what is ${answer.kind}`);
-  return answer.move;
+export function requireStagedChange(context: PlannerContext): VersionChange {
+  const result = resolveStagedChange(context);
+  if (result.kind !== 'move') throw new Error(`an upgrade was planned with what is ${result.kind}`);
+  return result.change;
 }
 
-export function goesDown({ moving, target }: Move): boolean {
-  return moving.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+export function includesDowngrade({ changing, target }: VersionChange): boolean {
+  return changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
 }
 
-/** Whether snapd's next refresh would leave the target. */
-export function needsHold(view: PlannerView): boolean {
-  return view.input.hold ?? goesDown(requireStagedMove(view));
+/** Whether refreshes must be held because snapd's next refresh would replace the target revision. */
+export function needsHold(context: PlannerContext): boolean {
+  return context.input.hold ?? includesDowngrade(requireStagedChange(context));
 }
 
-/** Members that need a hold of their own: the hold of all snaps is the host's, and a new host has one for two hours. */
-export function toHold(view: PlannerView): readonly ReachedMember[] {
-  const lacking = view.reached.filter(({ facts: { snap } }) => snap?.held === false || snap?.isHeldWithAll === true);
-  return needsHold(view) ? lacking : [];
+/**
+ * Lists the members that need a hold on the LXD snap itself. A hold on all snaps does not count, because it belongs to
+ * the host, and a new host has one for only two hours.
+ */
+export function listMembersToHold(context: PlannerContext): readonly ReachedMember[] {
+  const lacking = context.reached.filter(({ facts: { snap } }) => snap?.held === false || snap?.isHeldWithAll === true);
+  return needsHold(context) ? lacking : [];
 }
 
-export function requireStaged({ member, facts }: ReachedMember): Staged {
+export function requireStaged({ member, facts }: ReachedMember): StagedSnapFacts {
   if (facts.staged === undefined || facts.staged === null) throw new Error(`nothing is staged on ${member}`);
   return facts.staged;
 }
 
-/** Its binary must have been measured: what is not known is not planned with. */
-function foundOn({ architecture, facts }: ReachedMember, to: string | null): readonly Found[] {
+/**
+ * Returns the staged build if it matches `to`. Its binary must have been measured, because the planner does not use
+ * unknown values.
+ */
+function findStagedBuild({ architecture, facts }: ReachedMember, to: string | null): readonly AvailableBuild[] {
   const staged = facts.staged ?? null;
   const binary = facts.binaries.find(({ revision }) => revision === staged?.revision);
   if (staged === null || binary === undefined || binary.extensions === null || binary.schema === null) return [];
-  if (to !== null && to !== staged.revision && !isVersion(staged.version, to)) return [];
+  if (to !== null && to !== staged.revision && !matchesVersion(staged.version, to)) return [];
   const { revision, version } = staged;
   const { extensions, schema, localSchema } = binary;
   return [{ architecture: architecture ?? '', revision, version, extensions, schema, localSchema }];
 }
 
-/** `5.21.4` names `5.21.4-1374f39`. */
-function isVersion(version: string, asked: string): boolean {
-  return version === asked || version.startsWith(`${asked}-`);
+/** Matches a version with or without its commit suffix, so `5.21.4` matches `5.21.4-1374f39`. */
+function matchesVersion(version: string, requested: string): boolean {
+  return version === requested || version.startsWith(`${requested}-`);
 }

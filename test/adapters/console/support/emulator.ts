@@ -2,7 +2,7 @@
  * A terminal's window: takes the bytes that a program writes and says what stands on the screen. It knows the sequences that the console
  * and readline use; any other one is an error, so that a test can't pass on what was skipped.
  */
-import { widthOf } from '../../../../src/chat/columns.ts';
+import { displayWidth } from '../../../../src/chat/columns.ts';
 
 interface Row {
   /** One for each column; the second column of a wide sign is empty. */
@@ -102,7 +102,7 @@ export class Emulator {
   }
 
   #put(sign: string): void {
-    const width = widthOf(sign);
+    const width = displayWidth(sign);
     if (this.#x + width > this.columns) {
       if (this.#wraps) {
         this.#row.wraps = true;

@@ -1,7 +1,7 @@
 /** Any message of the neutral model, with the worst text that somebody could put into one. */
 import fc from 'fast-check';
 import type { Action, Block, Inline, Message } from '../../../../src/chat/message.ts';
-import type { FilePart, Rendered } from '../../../../src/ports/chat.ts';
+import type { FileAttachment, RenderedMessage } from '../../../../src/ports/chat.ts';
 
 export const NASTY = [
   '@everyone',
@@ -98,8 +98,8 @@ const anyMessage: fc.Arbitrary<Message> = fc.record({
   actions: fc.array(anyAction, { maxLength: 30 }),
 });
 
-const file = (name: string): FilePart => ({ name, mime: 'image/png', bytes: new Uint8Array(8) });
+const file = (name: string): FileAttachment => ({ name, mime: 'image/png', bytes: new Uint8Array(8) });
 
-export const anyRendered: fc.Arbitrary<Rendered> = fc
+export const anyRendered: fc.Arbitrary<RenderedMessage> = fc
   .tuple(anyMessage, fc.subarray(['a.png', 'b.png', 'c.txt']))
   .map(([message, names]) => ({ message, data: null, files: names.map(file) }));

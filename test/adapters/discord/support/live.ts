@@ -4,7 +4,7 @@ import { createDiscordChat, type DiscordOptions } from '../../../../src/adapters
 import { createClock } from '../../../../src/adapters/system/clock.ts';
 import { createTimers } from '../../../../src/adapters/system/timers.ts';
 import type { Inbound } from '../../../../src/app/inbound/inbound.ts';
-import type { ChatAdapter, CommandShape, Surface } from '../../../../src/app/inbound/chat-api.ts';
+import type { ChatAdapter, CommandShape, ChatApi } from '../../../../src/app/inbound/chat-api.ts';
 import { message } from '../../../../src/chat/build.ts';
 import { startDiscordServer, type DiscordServer, type DiscordServerOptions } from '../../../support/discord/server.ts';
 import { createListeningLog, type Told } from './stand-ins.ts';
@@ -25,7 +25,7 @@ export interface Live {
 
 export interface LiveOptions {
   readonly handle?: (inbound: Inbound, chat: ChatAdapter) => Promise<void>;
-  readonly suggest?: Surface['suggest'];
+  readonly suggest?: ChatApi['suggest'];
   readonly commands?: readonly CommandShape[];
   readonly discord?: Partial<DiscordOptions>;
   readonly start?: boolean;
@@ -60,7 +60,7 @@ export async function startLive(options: LiveOptions = {}): Promise<Live> {
   });
   open.push(() => chat.stop());
   const inbound: Inbound[] = [];
-  const surface: Surface = {
+  const surface: ChatApi = {
     commands,
     async handle(each) {
       const repeated = inbound.some(({ deliveryId }) => deliveryId === each.deliveryId);

@@ -1,6 +1,6 @@
 /** Stand-ins at the boundary of the library: routes that remember what they were asked, errors as the library throws them, a quiet log. */
 import { DiscordAPIError, HTTPError } from 'discord.js';
-import type { Api } from '../../../../src/adapters/discord/api.ts';
+import type { DiscordApi } from '../../../../src/adapters/discord/api.ts';
 import type { Log } from '../../../../src/ports/system.ts';
 
 export interface Told {
@@ -38,12 +38,12 @@ export function httpError(status: number): HTTPError {
   return new HTTPError(status, 'Bad', 'POST', 'https://discord.com/api/v10/x', { body: undefined, files: undefined });
 }
 
-type Method = keyof Api;
+type Method = keyof DiscordApi;
 export type Asked = readonly [Method, ...unknown[]];
 
 /** Each answer is used once, in order; an Error is thrown. Without one the method answers in its simplest way. */
 export function createFakeApi(answers: Partial<Record<Method, unknown[]>> = {}): {
-  readonly api: Api;
+  readonly api: DiscordApi;
   readonly asked: Asked[];
 } {
   const asked: Asked[] = [];
@@ -58,7 +58,7 @@ export function createFakeApi(answers: Partial<Record<Method, unknown[]>> = {}):
     next += 1;
     return { ...(body as object), id: String(next), channel_id: channel };
   };
-  const api: Api = {
+  const api: DiscordApi = {
     createMessage: (...args) => answer('createMessage', args, () => message(args[0], args[1])),
     editMessage: (...args) => answer('editMessage', args, () => message(args[0], args[2])),
     getMessage: (...args) => answer('getMessage', args, () => message(args[0])),

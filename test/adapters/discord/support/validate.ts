@@ -2,9 +2,9 @@
  * What Discord would refuse in a message, from the vendor's pages; numbers written down here once more, so that a slip in the adapter's
  * table is found. https://discord.com/developers/docs/resources/message#embed-object-embed-limits and /components/reference
  */
-import type { Payload } from '../../../../src/adapters/discord/render.ts';
+import type { DiscordPayload } from '../../../../src/adapters/discord/render.ts';
 
-export function findViolations(payload: Payload): readonly string[] {
+export function findViolations(payload: DiscordPayload): readonly string[] {
   const wrong: string[] = [];
   const atMost = (what: string, text: string, limit: number): void => {
     if (text.length > limit) wrong.push(`${what}: ${text.length} > ${limit}`);

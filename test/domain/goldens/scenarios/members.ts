@@ -1,11 +1,11 @@
 /** Members that are out of reach, down, or not what the configuration says. */
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, three, UNREACHABLE } from '../../../support/observation.ts';
-import type { Reach } from '../../../../src/domain/observation/observation.ts';
+import type { Reachability } from '../../../../src/domain/observation/observation.ts';
 import { fatal, instances, of, onM2, SILENT } from './facts.ts';
 import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
 
-const REACHES: readonly (readonly [string, Reach])[] = [
+const REACHES: readonly (readonly [string, Reachability])[] = [
   ['unreachable', UNREACHABLE],
   ['timed-out', { kind: 'timed-out', text: 'after 10 s' }],
   ['lost', { kind: 'lost', text: 'reset' }],

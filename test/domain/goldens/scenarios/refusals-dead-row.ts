@@ -1,5 +1,5 @@
 /** Situations in which a member may not be given up. */
-import type { ClusterObservation, MemberFacts, Reach } from '../../../../src/domain/observation/observation.ts';
+import type { ClusterObservation, MemberFacts, Reachability } from '../../../../src/domain/observation/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
 import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../../support/observation.ts';
 import { deadRow, downgradedAll } from '../../../support/planning.ts';
@@ -17,9 +17,9 @@ function dead(name: string, about: string, observation: ClusterObservation): Sce
   };
 }
 
-function answering(kind: Reach['kind']): ClusterObservation {
+function answering(kind: Reachability['kind']): ClusterObservation {
   const text = 'no';
-  const reach: Reach = kind === 'host-key-refused' ? { kind, reason: 'changed', text } : { kind, text };
+  const reach: Reachability = kind === 'host-key-refused' ? { kind, reason: 'changed', text } : { kind, text };
   return deadRow({ m3: { reach } });
 }
 
