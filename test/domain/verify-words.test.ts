@@ -54,7 +54,7 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
 const LATER = NOW + 10_000;
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
 const ENDS: Readonly<Record<string, ClusterObservation>> = {
-  met: look(INSTANCES, {}, LATER),
+  'all checks pass': look(INSTANCES, {}, LATER),
   'no new heartbeat': look(INSTANCES),
   unreachable: look(
     {},
@@ -62,19 +62,23 @@ const ENDS: Readonly<Record<string, ClusterObservation>> = {
     LATER,
   ),
   'not ready': look({ ...INSTANCES, ready: 'not-ready' }, {}, LATER),
-  'no live read': look({ ...INSTANCES, nodes: null }, {}, LATER),
-  'row differs': look(INSTANCES, { row: { m2: { apiExtensions: 402 } } }, LATER),
-  'no row': look(INSTANCES, { row: { m2: null } }, LATER),
-  'schema differs': look(INSTANCES, { databaseSchema: 74 }, LATER),
-  'no schema': look({ ...INSTANCES, nodes: { source: 'live', at: NOW, rows: [], databaseSchema: null } }, {}, LATER),
-  'another binary': look({ ...INSTANCES, binaries: [], api: null, process: null }, {}, LATER),
-  'restarts unknown': look({ ...INSTANCES, unit: null }, {}, LATER),
+  'the live database could not be read': look({ ...INSTANCES, nodes: null }, {}, LATER),
+  'the recorded count differs': look(INSTANCES, { row: { m2: { apiExtensions: 402 } } }, LATER),
+  'the row is missing': look(INSTANCES, { row: { m2: null } }, LATER),
+  'the schema differs': look(INSTANCES, { databaseSchema: 74 }, LATER),
+  'the schema is unknown': look(
+    { ...INSTANCES, nodes: { source: 'live', at: NOW, rows: [], databaseSchema: null } },
+    {},
+    LATER,
+  ),
+  'the binary could not be measured': look({ ...INSTANCES, binaries: [], api: null, process: null }, {}, LATER),
+  'the restart count is unknown': look({ ...INSTANCES, unit: null }, {}, LATER),
   blocked: look({ ...INSTANCES, clusterList: ONLINE.map((one) => ({ ...one, status: 'Blocked' })) }, {}, LATER),
-  'not listed': look({ ...INSTANCES, clusterList: [] }, {}, LATER),
-  'patch left': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }, {}, LATER),
-  'local patch left': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchLocal: true } }, {}, LATER),
-  'left-overs not read': look({ ...INSTANCES, leftovers: null }, {}, LATER),
-  'snapd at work': look(
+  'missing from the cluster list': look({ ...INSTANCES, clusterList: [] }, {}, LATER),
+  'a leftover patch file': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }, {}, LATER),
+  'a leftover local patch file': look({ ...INSTANCES, leftovers: { ...NO_LEFTOVERS, patchLocal: true } }, {}, LATER),
+  'the check for leftover files failed': look({ ...INSTANCES, leftovers: null }, {}, LATER),
+  'snapd refreshed LXD': look(
     { ...INSTANCES, changes: [change('5', 'Doing', 'Refresh "lxd" snap'), change('6', 'Done', 'Refresh "lxd" snap')] },
     {},
     LATER,
@@ -87,11 +91,11 @@ const ENDS: Readonly<Record<string, ClusterObservation>> = {
     {},
     LATER,
   ),
-  'changes not read': look({ ...INSTANCES, changes: null }, {}, LATER),
-  'LXCFS is another': look({ ...INSTANCES, lxcfsPid: 4 }, {}, LATER),
-  'LXCFS is gone': look({ ...INSTANCES, lxcfsPid: null }, {}, LATER),
-  'instances ended': look({ instances: { running: [{ pid: 7, name: 'c7' }] } }, {}, LATER),
-  'instances not read': look({ instances: null }, {}, LATER),
+  'snapd changes could not be read': look({ ...INSTANCES, changes: null }, {}, LATER),
+  'LXCFS has a new PID': look({ ...INSTANCES, lxcfsPid: 4 }, {}, LATER),
+  'LXCFS has exited': look({ ...INSTANCES, lxcfsPid: null }, {}, LATER),
+  'an instance stopped': look({ instances: { running: [{ pid: 7, name: 'c7' }] } }, {}, LATER),
+  'instances could not be read': look({ instances: null }, {}, LATER),
   'healing is on': look({ ...INSTANCES, ...HEALING }, {}, LATER),
 };
 

@@ -43,44 +43,47 @@ const WAITS_FOR_LEADER = { log: [logLine('no_leader', 'blocked', 'x')] };
 test('what keeps a dead member’s row from being changed', async () => {
   const reach = (given: Reachability) => dead({ m3: { reach: given } });
   await expectPlannerGolden('dead-row', {
-    nothing: dead(),
-    'everybody answers': unblock(() => downgradedAll()),
-    'two do not answer': dead({ m2: { reach: UNREACHABLE } }),
-    'no answer in time': reach({ kind: 'timed-out', text: 'x' }),
+    'no blockers': dead(),
+    'all members are reachable': unblock(() => downgradedAll()),
+    'two members are unreachable': dead({ m2: { reach: UNREACHABLE } }),
+    'the connection times out': reach({ kind: 'timed-out', text: 'x' }),
     'the login is refused': reach({ kind: 'auth-failed', text: 'x' }),
     'its host key changed': reach({ kind: 'host-key-refused', reason: 'changed', text: 'x' }),
     'sudo is refused': reach({ kind: 'sudo-refused', text: 'x' }),
     'the connection was lost': reach({ kind: 'lost', text: 'x' }),
-    'it has no row': unblock(() =>
+    'the dead member has no row': unblock(() =>
       observationOf({
         members: three({ build: '5.21.2', daemon: 'crash-looping' }, { m3: { build: '5.21.3', reach: UNREACHABLE } }),
         row: { m3: null },
       }),
     ),
-    'LXD heard of it just within a minute': deadIs({ heartbeatMs: NOW - 59_999 }),
-    'LXD heard of it a minute ago': deadIs({ heartbeatMs: NOW - 60_000 }),
-    'when LXD heard of it is not known': deadIs({ heartbeatMs: null }),
-    'one serves': dead({ m1: { daemon: 'serving' } }),
-    'two serve': dead({ m1: { daemon: 'serving' }, m2: { daemon: 'serving' } }),
-    'one is stopped': dead({ m2: { daemon: 'stopped' } }),
-    'two are stopped': dead({ m1: { daemon: 'stopped' }, m2: { daemon: 'stopped' } }),
-    'the schema of the database is not known': unblock(() => withDatabaseSchema(deadRow(), null)),
-    'its row has a higher schema': deadIs({ schema: 74 }),
-    'the database has a higher schema': dead({}, { databaseSchema: 74 }),
-    'its row has a lower schema': deadIs({ schema: 72 }),
-    'the database has a lower schema': dead({}, { databaseSchema: 72 }),
-    'the row of a living one is wrong too': dead({}, { rows: { m1: 402, m3: 402 } }),
-    'all rows are wrong': dead({}, { rows: 402 }),
-    'another cause': dead({ m2: { facts: { log: [] } } }),
-    'another cause on both': dead({ m1: { facts: { log: [] } }, m2: { facts: { log: [] } } }),
-    'its row holds what the others have': dead({}, { rows: { m3: 387 } }),
-    'it is evacuated': deadIs({ state: 'evacuated' }),
-    'it is pending': deadIs({ state: 'pending' }),
-    'its row is of another track': dead({}, { rows: { m3: 420 } }),
-    'the living differ': dead({ m2: { build: '5.21.3', daemon: 'waiting' } }),
-    'it was left behind, and the others wait': leftBehind(),
-    'it was left behind, and one waits for a leader': leftBehind(WAITS_FOR_LEADER),
-    'it was left behind, and one crashes': unblock(() =>
+    'its last heartbeat is just under a minute old': deadIs({ heartbeatMs: NOW - 59_999 }),
+    'its last heartbeat is a minute old': deadIs({ heartbeatMs: NOW - 60_000 }),
+    'its last heartbeat is unknown': deadIs({ heartbeatMs: null }),
+    'one member is online': dead({ m1: { daemon: 'serving' } }),
+    'two members are online': dead({ m1: { daemon: 'serving' }, m2: { daemon: 'serving' } }),
+    'one member is stopped': dead({ m2: { daemon: 'stopped' } }),
+    'two members are stopped': dead({ m1: { daemon: 'stopped' }, m2: { daemon: 'stopped' } }),
+    'the database schema is unknown': unblock(() => withDatabaseSchema(deadRow(), null)),
+    'its row has a newer schema': deadIs({ schema: 74 }),
+    'the database has a newer schema': dead({}, { databaseSchema: 74 }),
+    'its row has an older schema': deadIs({ schema: 72 }),
+    'the database has an older schema': dead({}, { databaseSchema: 72 }),
+    'a surviving member also has a wrong recorded count': dead({}, { rows: { m1: 402, m3: 402 } }),
+    'all recorded counts are wrong': dead({}, { rows: 402 }),
+    'one member crash-loops for another reason': dead({ m2: { facts: { log: [] } } }),
+    'both surviving members crash-loop for another reason': dead({
+      m1: { facts: { log: [] } },
+      m2: { facts: { log: [] } },
+    }),
+    'its recorded count matches the others': dead({}, { rows: { m3: 387 } }),
+    'the dead member is evacuated': deadIs({ state: 'evacuated' }),
+    'the dead member is pending': deadIs({ state: 'pending' }),
+    'its recorded count belongs to another track': dead({}, { rows: { m3: 420 } }),
+    'the surviving members run different versions': dead({ m2: { build: '5.21.3', daemon: 'waiting' } }),
+    'it missed an upgrade, and the others are waiting': leftBehind(),
+    'it missed an upgrade, and one member is waiting for a leader': leftBehind(WAITS_FOR_LEADER),
+    'it missed an upgrade, and one member crash-loops': unblock(() =>
       observationOf({
         members: three(
           { build: '5.21.3', daemon: 'waiting' },
@@ -90,21 +93,23 @@ test('what keeps a dead member’s row from being changed', async () => {
         row: { m3: { heartbeatMs: NOW - 3_600_000 } },
       }),
     ),
-    'its row is above, and one waits without the fix': dead({ m2: { daemon: 'waiting' } }),
+    'its recorded count is higher, and one member is waiting on a release that does not self-correct': dead({
+      m2: { daemon: 'waiting' },
+    }),
   });
 });
 
 const DEAD: Readonly<Record<string, () => PlanResult>> = {
-  'its row is above': dead(),
-  'it was left behind': leftBehind(),
-  'its row is above, of LXD with the fix': unblock(() =>
+  'its recorded count is higher': dead(),
+  'it missed an upgrade': leftBehind(),
+  'its recorded count is higher, on a self-correcting release': unblock(() =>
     observationOf({
       members: three({ build: '5.21.4', daemon: 'waiting' }, { m3: { build: '5.21.5', reach: UNREACHABLE } }),
       row: { m3: { heartbeatMs: NOW - 3_600_000 } },
     }),
   ),
   'healing is on': dead({ m1: { facts: HEALING }, m2: { facts: HEALING } }),
-  'instances run': dead({
+  'instances are running': dead({
     m1: { facts: { instances: { running: [{ pid: 7, name: 'c7' }] } } },
   }),
 };
@@ -138,47 +143,59 @@ const file = (mark: string) => ({
 const OURS = file('-- lockstep rfirst1');
 
 const UNDONE: Readonly<Record<string, () => PlanResult>> = {
-  'the file lies there': undo(() => downgradedAll({ m1: OURS })),
-  'the file lies on two': undo(() => downgradedAll({ m1: OURS, m3: OURS })),
-  'LXD has taken it': undo(() => patched()),
-  'LXD has taken it, and refreshes are not held': undo(() =>
+  'the patch file exists on one member': undo(() => downgradedAll({ m1: OURS })),
+  'the patch file exists on two members': undo(() => downgradedAll({ m1: OURS, m3: OURS })),
+  'the patch was applied': undo(() => patched()),
+  'the patch was applied, and refreshes are not held': undo(() =>
     patched({ m2: { facts: { snap: snapOf('5.21.2', { held: false }) } } }),
   ),
-  'LXD has taken it, one has the build of before': undo(() => patched({ m1: { build: '5.21.3' } }, { rows: 387 })),
-  'the file of a run that gave a member up': undoGivenUp(() => deadRow({ m1: OURS })),
-  'the file of a run that gave a member up, which is back': undoGivenUp(() => downgradedAll({ m1: OURS })),
+  'the patch was applied, and one member is on the previous revision': undo(() =>
+    patched({ m1: { build: '5.21.3' } }, { rows: 387 }),
+  ),
+  'the patch file of a run that excluded a member': undoGivenUp(() => deadRow({ m1: OURS })),
+  'the patch file of a run that excluded a member that is reachable again': undoGivenUp(() =>
+    downgradedAll({ m1: OURS }),
+  ),
 };
 
 test('what keeps a run from being undone', async () => {
   await expectPlannerGolden('undo', {
     ...UNDONE,
-    'no run was named': undo(() => patched(), { undo: null }),
-    'that run wrote no patch': undo(() => patched(), { undo: { run: RUN, count: null } }),
-    'nobody keeps the build of before': undo(() => clusterOf({ build: '5.21.2' })),
-    'all have it again': undo(() => upgraded()),
-    'all have it again, and rows are above it': undo(() => upgraded({}, { rows: 433 })),
-    'two rows are above it': undo(() =>
+    'no run was specified': undo(() => patched(), { undo: null }),
+    'the run wrote no patch': undo(() => patched(), { undo: { run: RUN, count: null } }),
+    'no member retains the previous revision': undo(() => clusterOf({ build: '5.21.2' })),
+    'all members are already on the previous revision': undo(() => upgraded()),
+    'all members are on the previous revision, and the recorded counts are higher': undo(() =>
+      upgraded({}, { rows: 433 }),
+    ),
+    'two recorded counts are higher than that of the previous revision': undo(() =>
       patched({ m1: { daemon: 'stopped' } }, { rows: { m1: 387, m2: 433, m3: 433 } }),
     ),
-    'rows are above it': undo(() =>
+    'all recorded counts are higher than that of the previous revision': undo(() =>
       clusterOf({ build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }, {}, { rows: 433 }),
     ),
-    'somebody else’s file lies there': undo(() => downgradedAll({ m2: file('-- lockstep rother1') })),
-    'a file with our mark in the second line': undo(() => downgradedAll({ m2: file('x\n-- lockstep rfirst1') })),
-    'left-overs were not read': undo(() => patched({ m2: { facts: { leftovers: null } } })),
-    'our file, and one did not answer': undo(() => downgradedAll({ m1: OURS, m3: { reach: UNREACHABLE } })),
-    'our file, and one is not a snap': undo(() =>
+    'the patch file belongs to another run': undo(() => downgradedAll({ m2: file('-- lockstep rother1') })),
+    'the patch file has the run header on its second line': undo(() =>
+      downgradedAll({ m2: file('x\n-- lockstep rfirst1') }),
+    ),
+    'the check for leftover files failed': undo(() => patched({ m2: { facts: { leftovers: null } } })),
+    'the patch file exists, and one member is unreachable': undo(() =>
+      downgradedAll({ m1: OURS, m3: { reach: UNREACHABLE } }),
+    ),
+    'the patch file exists, and LXD is not a snap on one member': undo(() =>
       downgradedAll({ m1: OURS, m3: { facts: { install: 'not-a-snap' } } }),
     ),
-    'our file, the one given up is away, and another too': undoGivenUp(() =>
+    'the patch file exists, and the excluded member and one other are unreachable': undoGivenUp(() =>
       deadRow({ m1: OURS, m2: { reach: UNREACHABLE } }),
     ),
-    'our file, the one given up is away, and another installation works': undoGivenUp(() =>
+    'the patch file exists, the excluded member is unreachable, and a lock file is invalid': undoGivenUp(() =>
       deadRow({ m1: OURS, m2: { facts: { marker: { kind: 'unreadable' } } } }),
     ),
-    'taken, of a run that gave a member up': undoGivenUp(() => deadRow()),
-    'one is stopped': undo(() => patched({ m3: { daemon: 'stopped' } })),
-    'a row does not hold what its server runs': undo(() => patched({}, { rows: { m1: 402, m2: 387, m3: 387 } })),
+    'the patch of a run that excluded a member was applied': undoGivenUp(() => deadRow()),
+    'one member is stopped': undo(() => patched({ m3: { daemon: 'stopped' } })),
+    'a recorded count does not match the running daemon': undo(() =>
+      patched({}, { rows: { m1: 402, m2: 387, m3: 387 } }),
+    ),
   });
 });
 
@@ -188,9 +205,9 @@ test('the steps that undo a run', async () => {
 
 test('a version goes with the strategies that take one', async () => {
   await expectPlannerGolden('version-asked', {
-    'with aligning': align(() => patched({ m3: { build: '5.21.3' } }), { to: '5.21.3' }),
-    'with a patch': () => plan(downgradedAll(), { strategy: 'patch-in-place', to: '5.21.2' }),
-    'with no strategy': () => plan(upgraded(), { to: '5.21.2' }),
-    'none, with no strategy': () => plan(upgraded(), { to: null }),
+    'a version with align-revision': align(() => patched({ m3: { build: '5.21.3' } }), { to: '5.21.3' }),
+    'a version with patch-in-place': () => plan(downgradedAll(), { strategy: 'patch-in-place', to: '5.21.2' }),
+    'a version without a strategy': () => plan(upgraded(), { to: '5.21.2' }),
+    'no version and no strategy': () => plan(upgraded(), { to: null }),
   });
 });

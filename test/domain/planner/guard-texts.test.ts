@@ -33,17 +33,17 @@ const change = (status: string, summary = 'Refresh "lxd" snap'): SnapChange => (
 test('left-overs, unclear daemons and full disks', async () => {
   const disk = (databaseBytes: number, freeBytes: number) => ({ disk: { databaseBytes, freeBytes } });
   await expectPlannerGolden('guard-leftovers', {
-    'left-overs not read': on('m1 m3', { leftovers: null }),
+    'the check for leftover files failed': on('m1 m3', { leftovers: null }),
     'a patch file': on('m2', { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }),
-    'a patch file of the local database': on('m1 m2 m3', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
+    'a patch file for the local database': on('m1 m2 m3', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
     'a recovery tarball': on('m1 m3', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
     'lxd.debug': on('m1 m2', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
-    'a daemon of which nothing is clear': on('m2 m3', { unit: null, ready: 'no-answer' }),
-    'one crash loop with another cause': on('m2', { log: [] }),
-    'two crash loops with another cause': on('m2 m3', { log: [] }),
-    'exactly three times the size is free': on('m1 m2', disk(10, 30)),
-    'a byte more is free': on('m1', disk(10, 31)),
-    'free space not read': on('m3', { disk: null }),
+    'the daemon state is unknown': on('m2 m3', { unit: null, ready: 'no-answer' }),
+    'one member crash-loops for another reason': on('m2', { log: [] }),
+    'two members crash-loop for another reason': on('m2 m3', { log: [] }),
+    'free space is exactly three times the database size': on('m1 m2', disk(10, 30)),
+    'free space is one byte more than three times the database size': on('m1', disk(10, 31)),
+    'free space could not be read': on('m3', { disk: null }),
   });
 });
 
@@ -54,12 +54,13 @@ test('what snapd is doing', async () => {
   const doing = { facts: { changes: [change('Doing')] } };
   await expectPlannerGolden('guard-changes', {
     ...Object.fromEntries(settled.map((status) => [`a change is in state ${status}`, stopped(status)])),
-    'changes not read': () => plan(stoppedAll({ m2: { facts: { changes: null } } }), { strategy: 'stop-patch-start' }),
-    'a change hangs because LXD does not come up': on('m1 m2', { changes: [change('Doing')] }),
-    'one hangs, another does not': () =>
+    'snapd changes could not be read': () =>
+      plan(stoppedAll({ m2: { facts: { changes: null } } }), { strategy: 'stop-patch-start' }),
+    'a change is stuck because LXD does not start': on('m1 m2', { changes: [change('Doing')] }),
+    'one change is stuck on a crash loop, and another is not': () =>
       plan(downgradedAll({ m2: doing, m3: { daemon: 'stopped', ...doing } }), { strategy: 'stop-patch-start' }),
-    'another snap is changed': on('m2', { changes: [change('Doing', 'Refresh "core22" snap')] }),
-    'another snap is changed where LXD serves': () =>
+    'a change to another snap': on('m2', { changes: [change('Doing', 'Refresh "core22" snap')] }),
+    'a change to another snap on an online member': () =>
       plan(putBackWhileServing({ m1: { facts: { changes: [change('Doing', 'Refresh "core22" snap')] } } })),
   });
 });
@@ -94,27 +95,27 @@ test('the majority of the database', async () => {
     );
   const voters = { raft: raft('voter', 'voter', 'stand-by') };
   await expectPlannerGolden('guard-quorum', {
-    'two of three away': () => patch(downgradedAll({ m1: away, m2: away })),
-    'one of three away': () => patch(downgradedAll({ m1: away })),
-    'one of two voters away': allWith(voters, { m1: away }),
-    'the stand-by away': allWith(voters, { m3: away }),
-    'voters not read anywhere, one away': allWith({ raft: null }, { m3: away }),
-    'voters not read anywhere, two away': allWith({ raft: null }, { m2: away, m3: away }),
-    'voters read on the last member alone': () =>
+    'two of three members are unreachable': () => patch(downgradedAll({ m1: away, m2: away })),
+    'one of three members is unreachable': () => patch(downgradedAll({ m1: away })),
+    'one of two voters is unreachable': allWith(voters, { m1: away }),
+    'the stand-by member is unreachable': allWith(voters, { m3: away }),
+    'the voters are unknown, and one member is unreachable': allWith({ raft: null }, { m3: away }),
+    'the voters are unknown, and two members are unreachable': allWith({ raft: null }, { m2: away, m3: away }),
+    'only the last member reports the voters': () =>
       patch(downgradedAll({ m1: { facts: { raft: null } }, m2: { facts: { raft: [] } }, m3: { facts: voters } })),
-    'voters read on the last member alone, the other one away': () =>
+    'only the last member reports the voters, and one voter is unreachable': () =>
       patch(downgradedAll({ m1: away, m2: { facts: { raft: [] } }, m3: { facts: voters } })),
-    'an address not read': allWith({ clusterAddress: null }),
-    'a stand-by of four away': four(['m4']),
-    'a voter of four away': four(['m1']),
-    'two voters of four away': four(['m1', 'm2']),
-    'a voter and the stand-by of four away': four(['m1', 'm4']),
-    'two of four away, voters all': four(['m1', 'm4'], raft('voter', 'voter', 'voter', 'voter')),
-    'nothing wrong, one stopped': resting('serving', 'serving', 'stopped'),
-    'nothing wrong, two stopped': resting('serving', 'stopped', 'stopped'),
-    'nothing wrong, all stopped': resting('stopped', 'stopped', 'stopped'),
-    'nothing wrong, one waits beside two stopped': resting('waiting', 'stopped', 'stopped'),
-    'rows wrong and two stopped': () =>
+    'the cluster addresses could not be read': allWith({ clusterAddress: null }),
+    'four members, the stand-by member is unreachable': four(['m4']),
+    'four members, one voter is unreachable': four(['m1']),
+    'four members, two voters are unreachable': four(['m1', 'm2']),
+    'four members, one voter and the stand-by member are unreachable': four(['m1', 'm4']),
+    'two of four voters are unreachable': four(['m1', 'm4'], raft('voter', 'voter', 'voter', 'voter')),
+    'no version skew, one member is stopped': resting('serving', 'serving', 'stopped'),
+    'no version skew, two members are stopped': resting('serving', 'stopped', 'stopped'),
+    'no version skew, all members are stopped': resting('stopped', 'stopped', 'stopped'),
+    'no version skew, one member is waiting and two are stopped': resting('waiting', 'stopped', 'stopped'),
+    'version skew, two members are stopped': () =>
       plan(downgradedAll({ m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } }), { strategy: 'stop-patch-start' }),
   });
 });
@@ -130,11 +131,11 @@ test('the clocks of the members', async () => {
     );
   await expectPlannerGolden('guard-clocks', {
     'exactly five seconds apart': clocks(0, 5_000, 0),
-    'a little more': clocks(0, 5_001, 0),
-    'on both sides': clocks(-3_000, 0, 3_500),
-    'far, all by the same': clocks(90_000, 90_000, 90_000),
-    'far, one not read': clocks(null, 90_000, 90_000),
-    'none read': clocks(null, null, null),
+    'just over five seconds apart': clocks(0, 5_001, 0),
+    'offsets in opposite directions': clocks(-3_000, 0, 3_500),
+    'the same large offset on all members': clocks(90_000, 90_000, 90_000),
+    'a large offset, and one clock could not be read': clocks(null, 90_000, 90_000),
+    'no clock could be read': clocks(null, null, null),
   });
 });
 
@@ -155,42 +156,46 @@ test('members that are not the ones that are meant', async () => {
   const raft = (...numbers: readonly number[]) =>
     numbers.map((number) => ({ id: number, address: `10.0.0.${number}:8443`, name: null, role: 'voter' as const }));
   await expectPlannerGolden('guard-members', {
-    'no answer': reach(UNREACHABLE),
-    'two without an answer': reach(UNREACHABLE, { kind: 'garbled', text: 'welcome' }),
+    'one member is unreachable': reach(UNREACHABLE),
+    'one member is unreachable, and another returns unexpected output': reach(UNREACHABLE, {
+      kind: 'garbled',
+      text: 'welcome',
+    }),
     'a changed host key': reach(changed),
     'a refused login': reach(login),
     'sudo refused': reach(sudo),
-    'a host key here, a login there': reach(login, changed),
-    'sudo here, no answer there': reach(sudo, UNREACHABLE),
-    'the same on two': reach(login, login),
+    'a refused login on one member and a changed host key on another': reach(login, changed),
+    'sudo is refused on one member, and another is unreachable': reach(sudo, UNREACHABLE),
+    'a refused login on two members': reach(login, login),
     'no LXD': on('m1 m2', { install: 'absent' }),
-    'LXD that is no snap': on('m2', { install: 'not-a-snap' }),
-    'servers that stand alone': on('m2 m3', { clustered: false }),
-    'clustering not read': on('m2', { clustered: null }),
-    'no table': () => patch(downgradedAll({}, { rows: null })),
+    'LXD is not a snap': on('m2', { install: 'not-a-snap' }),
+    'two members are not clustered': on('m2 m3', { clustered: false }),
+    'the clustering state could not be read': on('m2', { clustered: null }),
+    'the nodes table could not be read': () => patch(downgradedAll({}, { rows: null })),
     'one row is missing': () => patch(downgradedAll({}, { row: { m2: null } })),
     'two rows are missing': () => patch(downgradedAll({}, { row: { m2: null, m3: null } })),
-    'a row too much': () => patch(downgradedAll({}, { row: { m3: { name: 'm9' } } })),
-    'two rows too much': () => patch(downgradedAll({}, { row: { m2: { name: 'm8' }, m3: { name: 'm9' } } })),
+    'one row for a member that is not configured': () => patch(downgradedAll({}, { row: { m3: { name: 'm9' } } })),
+    'two rows for members that are not configured': () =>
+      patch(downgradedAll({}, { row: { m2: { name: 'm8' }, m3: { name: 'm9' } } })),
     'a pending row': row('m2', 'pending'),
     'two pending rows': row('m2', 'pending', 'm3'),
     'a row in an unknown state': row('m1', 'unknown'),
     'an evacuated row': row('m1', 'evacuated'),
-    'raft_nodes not read': on('m2', { raft: null }),
-    'raft_nodes empty': on('m1 m2 m3', { raft: [] }),
-    'raft_nodes in another order': on('m2', { raft: raft(3, 1, 2) }),
-    'raft_nodes with one more': on('m2', { raft: raft(1, 2, 3, 4) }),
-    'raft_nodes with one less': on('m2', { raft: raft(1, 2) }),
-    'raft_nodes with another': on('m2', { raft: raft(1, 2, 9) }),
-    'a host that is another member by its address': on('m2', { clusterAddress: '10.0.0.3:8443' }),
-    'a host with an address that nobody has': on('m2', { clusterAddress: '10.0.0.9:8443' }),
-    'two hosts with one address that nobody has': on('m2 m3', { clusterAddress: '10.0.0.9:8443' }),
-    'addresses not read': on('m2 m3', { clusterAddress: null }),
-    'a host that calls itself another member': server('m3'),
-    'a host that calls itself as it is configured': server('m2'),
-    'a host that gives no name': server(null),
-    'another certificate': on('m2', { clusterCertificate: 'abc' }),
-    'certificates not read': on('m2 m3', { clusterCertificate: null }),
+    'raft_nodes could not be read': on('m2', { raft: null }),
+    'raft_nodes is empty': on('m1 m2 m3', { raft: [] }),
+    'raft_nodes is in a different order': on('m2', { raft: raft(3, 1, 2) }),
+    'raft_nodes has an extra node': on('m2', { raft: raft(1, 2, 3, 4) }),
+    'raft_nodes lacks a node': on('m2', { raft: raft(1, 2) }),
+    'raft_nodes has a different node': on('m2', { raft: raft(1, 2, 9) }),
+    'a host has the address of another member': on('m2', { clusterAddress: '10.0.0.3:8443' }),
+    'a host has an address that is not in the nodes table': on('m2', { clusterAddress: '10.0.0.9:8443' }),
+    'two hosts share an address that is not in the nodes table': on('m2 m3', { clusterAddress: '10.0.0.9:8443' }),
+    'two addresses could not be read': on('m2 m3', { clusterAddress: null }),
+    'a host reports the name of another member': server('m3'),
+    'a host reports its configured name': server('m2'),
+    'a host reports no name': server(null),
+    'a different cluster certificate': on('m2', { clusterCertificate: 'abc' }),
+    'two certificates could not be read': on('m2 m3', { clusterCertificate: null }),
   });
 });
 
@@ -213,12 +218,16 @@ test('another installation of Lockstep', async () => {
         downgradedAll({ m1: { facts: { marker: m1 } }, m2: { facts: { marker: m2 } }, m3: { facts: { marker: m3 } } }),
       );
   await expectPlannerGolden('guard-held', {
-    'holds one member': marked(null, held('ops2', 1)),
-    'holds two members': marked(held('ops2', 1), held('ops2', 1)),
-    'and a third one, which holds longer': marked(held('ops2', 1), held('ops3', 3), held('ops2', 2)),
-    'was over': marked(null, held('ops2', 1, { isOver: true })),
-    'is this one': marked(null, held('ops1', 1, { isOurs: true })),
-    'left something that cannot be read': marked({ kind: 'unreadable' }, { kind: 'unreadable' }),
-    'holds one, and another cannot be read': marked({ kind: 'unreadable' }, held('ops2', 1)),
+    'another installation locks one member': marked(null, held('ops2', 1)),
+    'another installation locks two members': marked(held('ops2', 1), held('ops2', 1)),
+    'two other installations hold locks with different expiry times': marked(
+      held('ops2', 1),
+      held('ops3', 3),
+      held('ops2', 2),
+    ),
+    'the lock has expired': marked(null, held('ops2', 1, { isOver: true })),
+    'the lock belongs to this installation': marked(null, held('ops1', 1, { isOurs: true })),
+    'two lock files are invalid': marked({ kind: 'unreadable' }, { kind: 'unreadable' }),
+    'one member is locked, and another has an invalid lock file': marked({ kind: 'unreadable' }, held('ops2', 1)),
   });
 });

@@ -34,27 +34,41 @@ const halfway = (m1: Omit<MemberSpec, 'name'> = {}) =>
 test('what keeps members from being aligned', async () => {
   const version = (text: string): Partial<MemberFacts> => ({ snap: snapOf('5.21.2', { version: text }) });
   await expectPlannerGolden('move-align', {
-    'all have one LXD': align(() => clusterOf({ build: '5.21.2' })),
-    'one is lower': align(() => behind()),
-    'to a version that one has': align(() => behind(), { to: '5.21.3' }),
-    'to a version with its build': align(() => behind(), { to: '5.21.3-75def3c' }),
-    'to a version that nobody has': align(() => behind(), { to: '5.21.5' }),
-    'to a revision that nobody has': align(() => behind(), { to: '99' }),
-    'to a word': align(() => behind(), { to: 'latest' }),
-    'to the lower one, one row above': align(() => behind({}, { rows: { m1: 387, m2: 387, m3: 402 } }), {
-      to: '5.21.2',
-    }),
-    'to the lower one, all rows above': align(() => behind(), { to: '5.21.2' }),
-    'to the lower one, which one serves that reads no table': align(() => halfway({ facts: { nodes: null } }), {
-      to: '5.21.2',
-    }),
-    'two versions share the highest count': align(() => clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } })),
-    'two versions share it, and none was named': align(() => clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } }), {
-      to: null,
-    }),
-    'two versions share it, one was named': align(() => clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } }), {
-      to: '6.1',
-    }),
+    'all members have the same version': align(() => clusterOf({ build: '5.21.2' })),
+    'one member is older': align(() => behind()),
+    'to a version that a member has': align(() => behind(), { to: '5.21.3' }),
+    'to a version with its build suffix': align(() => behind(), { to: '5.21.3-75def3c' }),
+    'to a version that no member has': align(() => behind(), { to: '5.21.5' }),
+    'to a revision that no member has': align(() => behind(), { to: '99' }),
+    'to a string that is not a version': align(() => behind(), { to: 'latest' }),
+    'to the older version, with one higher recorded count': align(
+      () => behind({}, { rows: { m1: 387, m2: 387, m3: 402 } }),
+      {
+        to: '5.21.2',
+      },
+    ),
+    'to the older version, with all recorded counts higher': align(() => behind(), { to: '5.21.2' }),
+    'to the older version, whose online member cannot read the nodes table': align(
+      () => halfway({ facts: { nodes: null } }),
+      {
+        to: '5.21.2',
+      },
+    ),
+    'two versions share the highest API extension count': align(() =>
+      clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } }),
+    ),
+    'two versions share the highest count, and no target was specified': align(
+      () => clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } }),
+      {
+        to: null,
+      },
+    ),
+    'two versions share the highest count, and a target was specified': align(
+      () => clusterOf({ build: '5.21.2' }, { m3: { build: '6.1' } }),
+      {
+        to: '6.1',
+      },
+    ),
     'no binary could be measured': align(() =>
       clusterOf(
         { build: '5.21.2', facts: { binaries: [] } },
@@ -62,52 +76,56 @@ test('what keeps members from being aligned', async () => {
         { rows: 402 },
       ),
     ),
-    'one is of another architecture': align(() => behind({ facts: { architecture: 'aarch64' } })),
-    'two are of another architecture': align(() =>
+    'one member has a different architecture': align(() => behind({ facts: { architecture: 'aarch64' } })),
+    'two members have a different architecture': align(() =>
       clusterOf(
         { build: '5.21.2', daemon: 'crash-looping', facts: { architecture: 'aarch64' } },
         { m1: { build: '5.21.3', daemon: 'serving', facts: {} } },
         { rows: 402 },
       ),
     ),
-    'one is stopped': align(() => behind({ daemon: 'stopped' })),
-    'two are stopped': align(() =>
+    'one member is stopped': align(() => behind({ daemon: 'stopped' })),
+    'two members are stopped': align(() =>
       clusterOf(
         { build: '5.21.3' },
         { m1: { daemon: 'stopped' }, m3: { build: '5.21.2', daemon: 'stopped' } },
         { rows: 402 },
       ),
     ),
-    'one runs what it no longer has installed': align(() => behind({ daemon: 'waiting', runs: '5.21.3' })),
-    'the database is ahead of all': align(() => behind({}, { databaseSchema: 78 })),
-    'a row is ahead of all': align(() => behind({}, { row: { m1: { schema: 78 } }, databaseSchema: 73 })),
-    'the schema of the database is not known': align(() => withDatabaseSchema(behind(), null)),
-    'tracks would be crossed': align(() => clusterOf({ build: '5.21.2', daemon: 'waiting' }, { m3: { build: '6.6' } })),
+    'one member runs a binary that is no longer installed': align(() => behind({ daemon: 'waiting', runs: '5.21.3' })),
+    'the database has a newer schema than every binary': align(() => behind({}, { databaseSchema: 78 })),
+    'a row has a newer schema than every binary': align(() =>
+      behind({}, { row: { m1: { schema: 78 } }, databaseSchema: 73 }),
+    ),
+    'the database schema is unknown': align(() => withDatabaseSchema(behind(), null)),
+    'the change would cross tracks': align(() =>
+      clusterOf({ build: '5.21.2', daemon: 'waiting' }, { m3: { build: '6.6' } }),
+    ),
     'to another track': align(() => clusterOf({ build: '5.21.2', kept: ['6.6'] }, { m3: { build: '5.21.3' } }), {
       to: '38700',
     }),
-    'one release is not in the table': align(() => behind({ facts: version('5.21.9-x') })),
-    'two releases are not in the table': align(() =>
+    'one member has a version that is not in the release table': align(() => behind({ facts: version('5.21.9-x') })),
+    'two members have a version that is not in the release table': align(() =>
       clusterOf(
         { build: '5.21.2', daemon: 'crash-looping', facts: version('5.21.9-x') },
         { m1: { build: '5.21.3', daemon: 'serving', facts: {} } },
         { rows: 402 },
       ),
     ),
-    'snapd hangs at one that waits': align(() =>
+    'a snapd change is stuck on a waiting member': align(() =>
       clusterOf({ build: '5.21.2', facts: {} }, { m3: { build: '5.21.3', daemon: 'waiting', facts: doing } }),
     ),
-    'snapd hangs at one that waits and is to move': align(
+    'a snapd change is stuck on a waiting member that will be refreshed': align(
       () =>
         clusterOf({ build: '5.21.2', kept: ['5.21.3'] }, { m3: { build: '5.21.3', daemon: 'waiting', facts: doing } }),
       { to: '5.21.2' },
     ),
-    'snapd has ended at one that waits and is to move': align(
+    'a snapd change has finished on a waiting member that will be refreshed': align(
       () =>
         clusterOf({ build: '5.21.2', kept: ['5.21.3'] }, { m3: { build: '5.21.3', daemon: 'waiting', facts: done } }),
       { to: '5.21.2' },
     ),
-    'changes were not read at one that waits and is to move': align(
+    'snapd changes could not be read on a waiting member that will be refreshed': align(
       () =>
         clusterOf(
           { build: '5.21.2', kept: ['5.21.3'] },
@@ -115,40 +133,40 @@ test('what keeps members from being aligned', async () => {
         ),
       { to: '5.21.2' },
     ),
-    'snapd hangs at one that crashes and is to move': align(() => behind({ facts: doing })),
-    'a row does not hold what its server runs': align(() =>
+    'a snapd change is stuck on a crash-looping member that will be refreshed': align(() => behind({ facts: doing })),
+    'a recorded count does not match the running daemon': align(() =>
       clusterOf(
         { build: '5.21.3' },
         { m3: { build: '5.21.2', daemon: 'crash-looping' } },
         { rows: { m1: 387, m2: 402, m3: 387 } },
       ),
     ),
-    'nobody could be measured': align(() =>
+    'all members crash-loop, and no binary could be measured': align(() =>
       clusterOf(
         { build: '5.21.2', daemon: 'crash-looping', facts: { binaries: [] } },
         { m3: { build: '5.21.3' } },
         { rows: 402 },
       ),
     ),
-    'the higher one is known by its API alone': align(() =>
+    'the newer version is known only from the API': align(() =>
       clusterOf(
         { build: '5.21.3', facts: { binaries: [] } },
         { m3: { build: '5.21.2', daemon: 'crash-looping', facts: {} } },
         { rows: 402 },
       ),
     ),
-    'the higher one has no snap that could be read': align(() =>
+    'the snap details of the newer members could not be read': align(() =>
       clusterOf(
         { build: '5.21.3', facts: { snap: null } },
         { m3: { build: '5.21.2', daemon: 'crash-looping', facts: {} } },
         { rows: 402 },
       ),
     ),
-    'one has no architecture': align(() => behind({ facts: { architecture: null } })),
-    'one has no row': align(() => behind({}, { row: { m3: null } })),
-    'no table': align(() => behind({}, { rows: null })),
-    'one did not answer': align(() => behind({ reach: UNREACHABLE })),
-    'no room': align(() => behind({ facts: { disk: { databaseBytes: 10, freeBytes: 30 } } })),
+    'the architecture of one member is unknown': align(() => behind({ facts: { architecture: null } })),
+    'one member has no row': align(() => behind({}, { row: { m3: null } })),
+    'the nodes table could not be read': align(() => behind({}, { rows: null })),
+    'one member is unreachable': align(() => behind({ reach: UNREACHABLE })),
+    'not enough disk space': align(() => behind({ facts: { disk: { databaseBytes: 10, freeBytes: 30 } } })),
   });
 });
 
@@ -173,20 +191,23 @@ test('what keeps a cluster from being taken lower', async () => {
     m3: kept(build, changes),
   });
   await expectPlannerGolden('move-lower', {
-    'no version': lower(() => upgraded(), null),
-    'a version that all keep': lower(() => upgraded(), '5.21.2'),
-    'with blanks around it': lower(() => upgraded(), ' 5.21.2 '),
-    'its revision': lower(() => upgraded(), '30131'),
-    'with a build that nobody can tell': lower(() => upgraded(), '5.21.2-2f4ba6b'),
-    'a version that one keeps': lower(() => clusterOf({ build: '5.21.3' }, { m1: { kept: ['5.21.2'] } }), '5.21.2'),
-    'a version that nobody keeps': lower(() => upgraded(), '5.21.1'),
+    'no target version': lower(() => upgraded(), null),
+    'a version that all members retain': lower(() => upgraded(), '5.21.2'),
+    'a version with surrounding whitespace': lower(() => upgraded(), ' 5.21.2 '),
+    'a revision that all members retain': lower(() => upgraded(), '30131'),
+    'a version with a build suffix that cannot be confirmed': lower(() => upgraded(), '5.21.2-2f4ba6b'),
+    'a version that one member retains': lower(
+      () => clusterOf({ build: '5.21.3' }, { m1: { kept: ['5.21.2'] } }),
+      '5.21.2',
+    ),
+    'a version that no member retains': lower(() => upgraded(), '5.21.1'),
     'a revision of a sideloaded snap': lower(() => upgraded(), 'x7'),
-    'a number that is no revision': lower(() => upgraded(), '030131'),
-    'nothing at all': lower(() => upgraded(), ''),
-    'the same version': lower(() => upgraded(), '5.21.3'),
-    'the same version, rows above': lower(() => upgraded({}, { rows: 433 }), '5.21.3'),
-    'a higher one': lower(() => clusterOf({ build: '5.21.2', kept: ['5.21.3'] }), '5.21.3'),
-    'a higher one of which a row is above': lower(
+    'a number that is not a valid revision': lower(() => upgraded(), '030131'),
+    'an empty target': lower(() => upgraded(), ''),
+    'the installed version': lower(() => upgraded(), '5.21.3'),
+    'the installed version, with higher recorded counts': lower(() => upgraded({}, { rows: 433 }), '5.21.3'),
+    'a newer version': lower(() => clusterOf({ build: '5.21.2', kept: ['5.21.3'] }), '5.21.3'),
+    'a newer version, with one recorded count that is higher still': lower(
       () =>
         clusterOf(
           { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' },
@@ -195,29 +216,38 @@ test('what keeps a cluster from being taken lower', async () => {
         ),
       '5.21.3',
     ),
-    'the highest, which one has': lower(() => clusterOf({ build: '5.21.2' }, { m1: { build: '5.21.3' } }), '5.21.3'),
-    'different binaries under one revision': lower(
+    'the newest version, which one member has installed': lower(
+      () => clusterOf({ build: '5.21.2' }, { m1: { build: '5.21.3' } }),
+      '5.21.3',
+    ),
+    'one revision with different API extension counts': lower(
       () => upgraded({ m2: kept('5.21.2', { extensions: 386 }) }),
       '30131',
     ),
-    'different schemas under one revision': lower(() => upgraded({ m2: kept('5.21.2', { schema: 72 }) }), '30131'),
-    'several revisions of that version': lower(() => upgraded({ m2: kept('5.21.2', { revision: '30999' }) }), '5.21.2'),
-    'one of several revisions of that version': lower(
+    'one revision with different schemas': lower(() => upgraded({ m2: kept('5.21.2', { schema: 72 }) }), '30131'),
+    'a version that has several revisions': lower(
+      () => upgraded({ m2: kept('5.21.2', { revision: '30999' }) }),
+      '5.21.2',
+    ),
+    'one of several revisions of a version': lower(
       () => upgraded({ m2: kept('5.21.2', { revision: '30999' }) }),
       '30131',
     ),
-    'a binary without a count': lower(() => upgraded(allKeep('5.21.2', { extensions: null })), '30131'),
-    'a binary without a schema': lower(() => upgraded(allKeep('5.21.2', { schema: null })), '30131'),
-    'a binary of no release': lower(() => upgraded(allKeep('5.21.2', { extensions: 390 })), '30131'),
-    'a binary of another schema': lower(() => upgraded(allKeep('5.21.2', { schema: 72 })), '30131'),
-    'a lower local schema': lower(() => upgraded(allKeep('5.21.2', { localSchema: 42 })), '5.21.2'),
-    'a lower local schema, not known on the first': lower(
+    'a binary with an unknown API extension count': lower(
+      () => upgraded(allKeep('5.21.2', { extensions: null })),
+      '30131',
+    ),
+    'a binary with an unknown schema': lower(() => upgraded(allKeep('5.21.2', { schema: null })), '30131'),
+    'a binary that matches no release': lower(() => upgraded(allKeep('5.21.2', { extensions: 390 })), '30131'),
+    'a binary with an older schema': lower(() => upgraded(allKeep('5.21.2', { schema: 72 })), '30131'),
+    'an older local schema': lower(() => upgraded(allKeep('5.21.2', { localSchema: 42 })), '5.21.2'),
+    'an older local schema that is unknown on the first member': lower(
       () => upgraded({ ...allKeep('5.21.2', { localSchema: 42 }), m1: kept('5.21.2', { localSchema: null }) }),
       '5.21.2',
     ),
-    'a revision that fits releases of two tracks': lower(() => upgraded({ m3: { build: '6.6' } }), '30131'),
-    'a local schema that is not known': lower(() => upgraded(allKeep('5.21.2', { localSchema: null })), '5.21.2'),
-    'a local schema of a revision that is not installed': lower(
+    'a revision that matches releases in two tracks': lower(() => upgraded({ m3: { build: '6.6' } }), '30131'),
+    'an unknown local schema': lower(() => upgraded(allKeep('5.21.2', { localSchema: null })), '5.21.2'),
+    'a newer local schema in a revision that is not installed': lower(
       () =>
         upgraded({
           m1: {
@@ -228,21 +258,21 @@ test('what keeps a cluster from being taken lower', async () => {
         }),
       '5.21.2',
     ),
-    'a release that is no LTS': lower(() => clusterOf({ build: '5.4', kept: ['5.2'] }), '5.2'),
+    'a non-LTS release': lower(() => clusterOf({ build: '5.4', kept: ['5.2'] }), '5.2'),
     'another track': lower(() => upgraded({ m1: { kept: ['5.0.2'] } }), '502'),
-    'a version that two tracks share by its count': lower(
+    'a revision whose API extension count occurs in two tracks': lower(
       () => clusterOf({ build: '5.0.2', kept: ['5.0.1', '5.2'] }),
       '501',
     ),
-    'a version that two releases of the track share': lower(
+    'a version whose API extension count occurs in two releases of the track': lower(
       () => clusterOf({ build: '5.0.5', kept: ['5.0.4'] }),
       '5.0.4',
     ),
-    'a revision that two releases of the track share': lower(
+    'a revision whose API extension count occurs in two releases of the track': lower(
       () => clusterOf({ build: '5.0.5', kept: ['5.0.4'] }),
       '504',
     ),
-    'one between what members have': lower(
+    'a version between the installed versions': lower(
       () =>
         clusterOf(
           { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' },
@@ -251,12 +281,12 @@ test('what keeps a cluster from being taken lower', async () => {
         ),
       '5.21.3',
     ),
-    'a newer schema with fewer extensions': lower(() => upgraded(allKeep('5.21.2', { schema: 74 })), '30131'),
-    'out of an LTS track, rows as they are there': lower(
+    'a newer schema with fewer API extensions': lower(() => upgraded(allKeep('5.21.2', { schema: 74 })), '30131'),
+    'a non-LTS release that matches the recorded counts': lower(
       () => clusterOf({ build: '6.1', daemon: 'crash-looping', facts: between() }, {}, { rows: 387 }),
       '30200',
     ),
-    'no revision for the architecture of one': lower(
+    'no revision for the architecture of one member': lower(
       () =>
         clusterOf(
           { build: '5.0.5', kept: ['5.0.4'], daemon: 'crash-looping' },
@@ -265,8 +295,14 @@ test('what keeps a cluster from being taken lower', async () => {
         ),
       '504',
     ),
-    'one serves on and reads no table, all rows above': lower(() => halfway({ facts: { nodes: null } }), '5.21.2'),
-    'one serves on and reads the table, all rows above': lower(() => halfway(), '5.21.2'),
-    'one did not answer': lower(() => upgraded({ m2: { reach: UNREACHABLE } }), '5.21.2'),
+    'one member stays online but cannot read the nodes table, and the other recorded counts are higher': lower(
+      () => halfway({ facts: { nodes: null } }),
+      '5.21.2',
+    ),
+    'one member stays online and reads the nodes table, and the other recorded counts are higher': lower(
+      () => halfway(),
+      '5.21.2',
+    ),
+    'one member is unreachable': lower(() => upgraded({ m2: { reach: UNREACHABLE } }), '5.21.2'),
   });
 });

@@ -6,15 +6,15 @@ import { downgradedOne } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
 const PLANS: Readonly<Record<string, () => PlanResult>> = {
-  'one is brought up': align(() => downgradedOne()),
-  'two are brought up': align(() =>
+  'one member is upgraded': align(() => downgradedOne()),
+  'two members are upgraded': align(() =>
     clusterOf(
       { build: '5.21.3' },
       { m2: { build: '5.21.2', daemon: 'crash-looping' }, m3: { build: '5.21.2', daemon: 'crash-looping' } },
       { rows: 402 },
     ),
   ),
-  'one went up alone and comes back': align(
+  'the only upgraded member is reverted': align(
     () =>
       clusterOf(
         { build: '5.21.2' },
@@ -23,7 +23,7 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       ),
     { to: '5.21.2' },
   ),
-  'one went up alone and comes back, as does one of another revision': align(
+  'the only upgraded member is reverted, along with a member on another revision': align(
     () =>
       clusterOf(
         { build: '5.21.2' },
@@ -41,7 +41,7 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       ),
     { to: '30131' },
   ),
-  'one went up, and the row of another is above too': lower(
+  'one member was upgraded, and another also has a higher recorded count': lower(
     () =>
       clusterOf(
         { build: '5.21.2', daemon: 'crash-looping' },
@@ -50,7 +50,7 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       ),
     '5.21.2',
   ),
-  'an evacuated row is above': lower(
+  'an evacuated member has a higher recorded count': lower(
     () =>
       clusterOf(
         { build: '5.21.2', daemon: 'crash-looping' },
@@ -59,9 +59,9 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       ),
     '5.21.2',
   ),
-  'all go down': lower(() => upgraded(), '5.21.2'),
-  'all go down, by the revision': lower(() => upgraded(), '30131'),
-  'two go down, one serves on there and corrects the rows': lower(
+  'all members are downgraded': lower(() => upgraded(), '5.21.2'),
+  'all members are downgraded by revision': lower(() => upgraded(), '30131'),
+  'two members are downgraded, and the third stays online and corrects the recorded counts': lower(
     () =>
       clusterOf(
         { build: '5.21.3', kept: ['5.21.2'] },
@@ -70,7 +70,7 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       ),
     '5.21.2',
   ),
-  'all go down, refreshes not held': lower(
+  'all members are downgraded, and refreshes are not held': lower(
     () =>
       upgraded({
         m1: { facts: { snap: snapOf('5.21.3', { held: false }) } },
@@ -78,7 +78,7 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       }),
     '5.21.2',
   ),
-  'one is brought up, refreshes not held': align(() =>
+  'one member is upgraded, and refreshes are not held': align(() =>
     clusterOf(
       { build: '5.21.3' },
       {
@@ -88,14 +88,14 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
       { rows: 402 },
     ),
   ),
-  'no channel is known': align(() =>
+  'the channel is unknown': align(() =>
     clusterOf(
       { build: '5.21.3', facts: { snap: snapOf('5.21.3', { tracking: null }) } },
       { m3: { build: '5.21.2', daemon: 'crash-looping', facts: { snap: snapOf('5.21.2', { tracking: null }) } } },
       { rows: 402 },
     ),
   ),
-  'the first member is no voter': lower(() => {
+  'the first member is not a voter': lower(() => {
     const raft = ['stand-by', 'voter', 'voter'].map((role, index) => ({
       id: index + 1,
       address: `10.0.0.${index + 1}:8443`,
@@ -104,12 +104,12 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
     }));
     return upgraded({ m1: { facts: { raft } }, m2: { facts: { raft } }, m3: { facts: { raft } } });
   }, '5.21.2'),
-  'voters were not read': lower(() => upgraded({ m1: { facts: { raft: null } } }), '5.21.2'),
-  'no voters are known': lower(() => upgraded({ m1: { facts: { raft: [] } } }), '5.21.2'),
-  'to a newer schema, which the database has not': align(() =>
+  'raft_nodes could not be read': lower(() => upgraded({ m1: { facts: { raft: null } } }), '5.21.2'),
+  'raft_nodes is empty': lower(() => upgraded({ m1: { facts: { raft: [] } } }), '5.21.2'),
+  'to a schema that is newer than that of the database': align(() =>
     clusterOf({ build: '5.4', daemon: 'waiting' }, { m3: { build: '5.2' } }, { databaseSchema: 60 }),
   ),
-  'one between what members have': lower(
+  'to a version between the installed versions': lower(
     () =>
       clusterOf(
         { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' },
@@ -121,11 +121,11 @@ const PLANS: Readonly<Record<string, () => PlanResult>> = {
   'to a newer schema': align(() =>
     clusterOf({ build: '6.1', daemon: 'waiting' }, { m3: { build: '6.6', daemon: 'waiting' } }, { rows: { m3: 448 } }),
   ),
-  'to a build that several releases share': lower(
+  'to a build that matches several releases': lower(
     () => clusterOf({ build: '5.0.5', kept: ['5.0.4'], daemon: 'crash-looping' }, {}, { rows: 345 }),
     '504',
   ),
-  'healing is on, and one serves': align(() =>
+  'healing is on, and a member is online': align(() =>
     clusterOf(
       { build: '5.21.3' },
       {

@@ -21,25 +21,28 @@ const latent = (each: Each = {}) =>
 test('what is said where several things are in the way', async () => {
   const unread = { facts: { settings: null } };
   await expectPlannerGolden('next', {
-    'rows of servers are wrong, and there is no room': align(() => latent({ m1: { build: '5.21.3', facts: FULL } })),
-    'rows of servers are wrong, of two counts': align(() =>
+    'online members have wrong recorded counts, and a disk is full': align(() =>
+      latent({ m1: { build: '5.21.3', facts: FULL } }),
+    ),
+    'online members have two different wrong recorded counts': align(() =>
       clusterOf({ build: '5.21.3', facts: FULL }, { m3: { build: '5.21.2' } }, { rows: { m1: 387, m2: 382, m3: 402 } }),
     ),
-    'a server runs what it no longer has installed': align(() =>
+    'an online member runs a binary that is no longer installed': align(() =>
       clusterOf(
         { build: '5.21.3' },
         { m1: { build: '5.21.2', runs: '5.21.3' }, m3: { build: '5.21.2' } },
         { rows: { m1: 402, m2: 402, m3: 387 } },
       ),
     ),
-    'healing is on, and no server could read it': align(() =>
+    'healing is on, and no online member could read the setting': align(() =>
       downgradedOne({ m1: unread, m2: unread, m3: { facts: HEALING } }),
     ),
-    'healing is on, and one waits for an upgrade': align(() =>
+    'healing is on, and one member is waiting for an upgrade': align(() =>
       clusterOf({ build: '5.21.2', facts: HEALING }, { m1: { build: '5.21.3', daemon: 'waiting' } }),
     ),
-    'nothing to patch where all serve': () => plan(clusterOf({ build: '5.21.2' }), { strategy: 'stop-patch-start' }),
-    'rows of two counts, where one serves': () =>
+    'all members are online, and there is nothing to patch': () =>
+      plan(clusterOf({ build: '5.21.2' }), { strategy: 'stop-patch-start' }),
+    'two different wrong recorded counts, and one member is online': () =>
       plan(
         clusterOf(
           { build: '5.21.2', daemon: 'crash-looping' },
@@ -50,11 +53,11 @@ test('what is said where several things are in the way', async () => {
           strategy: 'patch-in-place',
         },
       ),
-    'a snap that cannot stop a waiting daemon, where all wait': () =>
+    'all members are waiting, and the snap cannot stop a waiting daemon': () =>
       plan(clusterOf({ build: '5.21.2', daemon: 'waiting', facts: { stopKnowsCrashed: false } }, {}, { rows: 402 }), {
         strategy: 'stop-patch-start',
       }),
-    'instances stop, unsaid, and the table is no live one': () =>
+    'stopping instances is not confirmed, and the nodes table comes from a dump': () =>
       plan(
         clusterOf(
           { build: '5.21.2', daemon: 'crash-looping' },
@@ -63,7 +66,7 @@ test('what is said where several things are in the way', async () => {
         ),
         { strategy: 'stop-patch-start', instances: 'stop' },
       ),
-    'full disks below wrong rows, one serves': () =>
+    'wrong recorded counts, and the only online member has a full disk': () =>
       plan(putBackWhileServing({ m1: { facts: FULL } }), { strategy: 'patch-in-place' }),
   });
 });

@@ -48,17 +48,17 @@ test('the steps of a patch where nobody serves', async () => {
     m3: { facts: given },
   });
   await expectPlannerGolden('patch-steps', {
-    'all crash': patch(),
-    'only shown, without a run': patch({}, { run: null }),
-    'the first member is no voter': patch(facts(raft('stand-by', 'voter', 'voter'))),
-    'voters are not known': patch(facts({ raft: null })),
-    'the first member waits': patch({ m1: { daemon: 'waiting' } }),
-    'no crashing member is a voter': patch({
+    'all members crash-loop': patch(),
+    'a preview without a run': patch({}, { run: null }),
+    'the first member is not a voter': patch(facts(raft('stand-by', 'voter', 'voter'))),
+    'the voters are unknown': patch(facts({ raft: null })),
+    'the first member is waiting': patch({ m1: { daemon: 'waiting' } }),
+    'no crash-looping member is a voter': patch({
       m1: { daemon: 'waiting', facts: raft('voter', 'stand-by', 'stand-by') },
       m2: { facts: raft('voter', 'stand-by', 'stand-by') },
       m3: { facts: raft('voter', 'stand-by', 'stand-by') },
     }),
-    'a row holds more than another': patch({}, {}, { rows: { m1: 433, m2: 387, m3: 402 } }),
+    'the recorded counts differ from each other': patch({}, {}, { rows: { m1: 433, m2: 387, m3: 402 } }),
     'an evacuated row': patch({}, {}, { row: { m2: { state: 'evacuated' } } }),
     'small and large databases': patch({
       m1: { facts: disk(99_000_000_000) },
@@ -71,55 +71,58 @@ test('the steps of a patch where nobody serves', async () => {
 
 test('the steps of stopping, patching and starting', async () => {
   await expectPlannerGolden('stop-steps', {
-    'all stopped': stop(() => stoppedAll()),
-    'all stopped, where the snap could not stop a crashed daemon': stop(() =>
+    'all members are stopped': stop(() => stoppedAll()),
+    'all members are stopped, and the snap cannot stop a crashed daemon': stop(() =>
       stoppedAll({ m1: { facts: { stopKnowsCrashed: false } }, m2: { facts: { stopKnowsCrashed: null } } }),
     ),
-    'one serves, the others crash': stop(() => putBackWhileServing()),
-    'one serves with a time of its own for shutting down': stop(() =>
+    'one member is online, and the others crash-loop': stop(() => putBackWhileServing()),
+    'one member is online with a custom shutdown timeout': stop(() =>
       putBackWhileServing({ m1: { facts: settings(null, 1) } }),
     ),
-    'one serves, and its settings were not read': stop(() =>
+    'one member is online, and its settings could not be read': stop(() =>
       putBackWhileServing({ m1: { facts: { settings: null } } }),
     ),
-    'one serves, and its instances are stopped too': stop(() => putBackWhileServing({ m1: { facts: instances(2) } }), {
-      instances: 'stop',
-      confirmStop: 2,
-    }),
-    'refreshes are not held on two': stop(() => stoppedAll({ m1: { facts: unheld }, m3: { facts: unheld } })),
-    'healing is on and one serves': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
-    'healing is on and all are stopped': stop(() => stoppedAll({ m1: { facts: settings(300) } })),
-    'healing is on and the first one is stopped': stop(() =>
+    'one member is online, and its instances are stopped too': stop(
+      () => putBackWhileServing({ m1: { facts: instances(2) } }),
+      {
+        instances: 'stop',
+        confirmStop: 2,
+      },
+    ),
+    'refreshes are not held on two members': stop(() => stoppedAll({ m1: { facts: unheld }, m3: { facts: unheld } })),
+    'healing is on, and one member is online': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
+    'healing is on, and all members are stopped': stop(() => stoppedAll({ m1: { facts: settings(300) } })),
+    'healing is on, and the first member is stopped': stop(() =>
       downgradedAll({ m1: { daemon: 'stopped' }, m3: { facts: settings(300) } }),
     ),
-    'only shown, without a run': stop(() => stoppedAll(), { run: null }),
+    'a preview without a run': stop(() => stoppedAll(), { run: null }),
   });
 });
 
 test('the steps of correcting rows where LXD serves', async () => {
   await expectPlannerGolden('live-steps', {
-    'two rows of members that crash': live(() => putBackWhileServing()),
-    'one of them is stopped': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
-    'one of them waits': live(() => putBackWhileServing({ m3: { daemon: 'waiting' } })),
-    'the first that serves reads no table': live(() =>
+    'two crash-looping members have wrong recorded counts': live(() => putBackWhileServing()),
+    'one affected member is stopped': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
+    'one affected member is waiting': live(() => putBackWhileServing({ m3: { daemon: 'waiting' } })),
+    'the first online member cannot read the nodes table': live(() =>
       putBackWhileServing({ m1: { facts: { nodes: null } }, m2: { daemon: 'serving' } }),
     ),
-    'different LXD, rows of two servers': live(() => mixed()),
-    'different LXD, one of two counts each': live(() => mixed({}, { rows: { m1: 387, m2: 402, m3: 402 } })),
-    'different LXD, different old counts': live(() => mixed({}, { rows: { m1: 387, m2: 382, m3: 387 } })),
-    'different LXD, one crashes': live(() => mixed({ m3: { build: '5.21.2', daemon: 'crash-looping' } })),
-    'different LXD, the schema of what runs is not known': live(() =>
+    'mixed versions, two online members have wrong recorded counts': live(() => mixed()),
+    'mixed versions, two different target counts': live(() => mixed({}, { rows: { m1: 387, m2: 402, m3: 402 } })),
+    'mixed versions, different old counts': live(() => mixed({}, { rows: { m1: 387, m2: 382, m3: 387 } })),
+    'mixed versions, one member crash-loops': live(() => mixed({ m3: { build: '5.21.2', daemon: 'crash-looping' } })),
+    'mixed versions, the schema of the running binary is unknown': live(() =>
       mixed({
         m1: { facts: { binaries: [binaryLike('5.21.3', { schema: null })] } },
         m2: { facts: { process: { pid: 7, exe: null, extensions: 402 } } },
       }),
     ),
     'an evacuated row': live(() => mixed({}, { row: { m1: { state: 'evacuated' } } })),
-    'healing is on, and the second server read it': live(() =>
+    'healing is on, and only the second online member could read the setting': live(() =>
       putBackWhileServing({ m1: { facts: { settings: null } }, m2: { daemon: 'serving', facts: settings(300) } }),
     ),
     'healing is on': live(() => putBackWhileServing({ m1: { facts: settings(300) } })),
-    'only shown, without a run': () => plan(putBackWhileServing(), { strategy: 'sql-live', run: null }),
+    'a preview without a run': () => plan(putBackWhileServing(), { strategy: 'sql-live', run: null }),
   });
 });
 
@@ -128,31 +131,40 @@ test('what a person is told before rows are changed', async () => {
     facts: { binaries: [binaryOf('5.21.2'), ...names.map((name) => binaryOf(name))] },
   });
   await expectPlannerGolden('patch-effects', {
-    'all crash': patch({ m1: { facts: instances(1) } }),
-    'all crash with two instances': patch({ m1: { facts: instances(2) }, m2: { facts: instances(0) } }),
-    'instances were not counted on one': patch({ m1: { facts: instances(1) }, m2: { facts: instances(null) } }),
-    'rows of two counts': patch({}, {}, { rows: { m1: 433, m2: 387, m3: 402 } }),
+    'all members crash-loop': patch({ m1: { facts: instances(1) } }),
+    'all members crash-loop, with two running instances': patch({
+      m1: { facts: instances(2) },
+      m2: { facts: instances(0) },
+    }),
+    'instances could not be counted on one member': patch({
+      m1: { facts: instances(1) },
+      m2: { facts: instances(null) },
+    }),
+    'two different wrong recorded counts': patch({}, {}, { rows: { m1: 433, m2: 387, m3: 402 } }),
     'refreshes are not held': patch({ m2: { facts: unheld }, m3: { facts: unheld } }),
-    'no revision is kept by all': patch({ m1: kept(), m2: kept('5.21.3') }),
-    'members keep different revisions': patch({ m1: kept('5.21.3'), m2: kept('5.21.4'), m3: kept('5.21.3') }),
-    'the first of several kept revisions': patch({
+    'no revision is retained by all members': patch({ m1: kept(), m2: kept('5.21.3') }),
+    'members retain different revisions': patch({ m1: kept('5.21.3'), m2: kept('5.21.4'), m3: kept('5.21.3') }),
+    'several revisions are retained': patch({
       m1: kept('5.21.4', '5.21.3'),
       m2: kept('5.21.4'),
       m3: kept('5.21.4'),
     }),
-    'a kept binary without a count': patch({
+    'a retained binary has an unknown API extension count': patch({
       m1: { facts: { binaries: [binaryOf('5.21.2'), binaryLike('5.21.3', { extensions: null })] } },
     }),
     'healing is on': patch({ m1: { facts: settings(300) } }),
-    'settings were not read': patch({
+    'settings could not be read': patch({
       m1: { facts: { settings: null } },
       m2: { facts: { settings: null } },
       m3: { facts: { settings: null } },
     }),
-    'settings were read on one': patch({ m1: { facts: { settings: null } }, m2: { facts: { settings: null } } }),
-    'all stopped': stop(() => stoppedAll({ m2: { facts: instances(3) } })),
-    'one serves': stop(() => putBackWhileServing({ m1: { facts: instances(2) } })),
-    'two serve, one instance stops': stop(
+    'settings could be read on one member': patch({
+      m1: { facts: { settings: null } },
+      m2: { facts: { settings: null } },
+    }),
+    'all members are stopped': stop(() => stoppedAll({ m2: { facts: instances(3) } })),
+    'one member is online': stop(() => putBackWhileServing({ m1: { facts: instances(2) } })),
+    'two members are online, and one instance is stopped': stop(
       () =>
         observationOf({
           members: ['m1', 'm2', 'm3'].map((name) => ({
@@ -165,21 +177,21 @@ test('what a person is told before rows are changed', async () => {
         }),
       { instances: 'stop', confirmStop: 1 },
     ),
-    'three instances stop': stop(
+    'three instances are stopped': stop(
       () => putBackWhileServing({ m1: { facts: instances(3) }, m2: { facts: instances(1) } }),
       {
         instances: 'stop',
         confirmStop: 3,
       },
     ),
-    'healing is on and one serves': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
-    'rows are corrected where one serves': live(() => putBackWhileServing()),
-    'rows are corrected where two serve': live(() => putBackWhileServing({ m2: { daemon: 'serving' } })),
-    'one is stopped and stays so': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
-    'two are stopped and stay so': live(() =>
+    'healing is on, and one member is online': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
+    'sql-live with one online member': live(() => putBackWhileServing()),
+    'sql-live with two online members': live(() => putBackWhileServing({ m2: { daemon: 'serving' } })),
+    'one member is stopped and stays stopped': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
+    'two members are stopped and stay stopped': live(() =>
       clusterOf({ build: '5.21.2' }, { m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } }, { rows: { m2: 402 } }),
     ),
-    'the members run different LXD': live(() => mixed()),
+    'the members run different versions': live(() => mixed()),
   });
 });
 

@@ -40,37 +40,44 @@ test('counts that are not known, or not what they seem', async () => {
   const process = { pid: 7, exe: binaryOf('5.21.2').path, extensions: 387 };
   await expectPlannerGolden('version-counts', {
     'no binary could be read on one member': patch({ m2: { facts: { binaries: unread } } }),
-    'no binary could be read on any': patch(every({ binaries: unread })),
-    'nothing is known of one': patch({ m2: { facts: { binaries: [], snap: null } } }),
-    'its schema is not known': patch(every({ binaries: [binaryLike('5.21.2', { schema: null })] })),
-    'the daemon says another number': patch({ m2: { facts: { api, process } } }),
-    'a bump of nothing': patch(every({ extensionBump: 0 })),
-    'a bump on two': patch({ m1: { facts: { extensionBump: 1 } }, m3: { facts: { extensionBump: -1 } } }),
-    'another version on one': patch({ m3: { build: '5.21.3' } }),
+    'no binary could be read on any member': patch(every({ binaries: unread })),
+    'neither the binary nor the snap of one member could be read': patch({
+      m2: { facts: { binaries: [], snap: null } },
+    }),
+    'the schema of the binary is unknown': patch(every({ binaries: [binaryLike('5.21.2', { schema: null })] })),
+    'the API reports a different extension count': patch({ m2: { facts: { api, process } } }),
+    'the count is artificially bumped by zero': patch(every({ extensionBump: 0 })),
+    'the count is artificially bumped on two members': patch({
+      m1: { facts: { extensionBump: 1 } },
+      m3: { facts: { extensionBump: -1 } },
+    }),
+    'one member has a different version': patch({ m3: { build: '5.21.3' } }),
     'three versions': patch({ m1: { build: '5.21.4' }, m3: { build: '5.21.3' } }),
-    'another version of the same count': patch({ m3: { facts: { snap: snapOf('6.1') } } }),
-    'no version on one': patch({ m3: { facts: { snap: null } } }),
-    'other extensions of the same number': patch({
+    'a different version with the same count': patch({ m3: { facts: { snap: snapOf('6.1') } } }),
+    'the version of one member is unknown': patch({ m3: { facts: { snap: null } } }),
+    'different API extensions with the same count': patch({
       m3: { facts: { binaries: [binaryLike('5.21.2', { names: BUILDS['6.1'].names })] } },
     }),
-    'extensions of which one name differs': patch({
+    'one API extension name differs': patch({
       m1: {
         facts: {
           binaries: [binaryLike('5.21.2', { names: BUILDS['5.21.2'].names.map((one, at) => (at === 0 ? 'x' : one)) })],
         },
       },
     }),
-    'extensions without names': patch({ m3: { facts: { binaries: [binaryLike('5.21.2', { names: null })] } } }),
-    'one that did not answer, with other versions': patch({ m1: { build: '5.21.3' }, m2: { reach: UNREACHABLE } }),
-    'another binary of another schema': patch({
+    'the API extension names are unknown': patch({
+      m3: { facts: { binaries: [binaryLike('5.21.2', { names: null })] } },
+    }),
+    'mixed versions, and one member is unreachable': patch({ m1: { build: '5.21.3' }, m2: { reach: UNREACHABLE } }),
+    'one binary has a different schema': patch({
       m2: { facts: { binaries: [binaryLike('5.21.2', { schema: 72 })] } },
     }),
-    'a process of another binary': patch({ m2: { daemon: 'waiting', runs: '5.21.3' } }),
-    'two processes of another binary': patch({
+    'one member runs a binary other than the installed one': patch({ m2: { daemon: 'waiting', runs: '5.21.3' } }),
+    'two members run a binary other than the installed one': patch({
       m2: { daemon: 'waiting', runs: '5.21.3' },
       m3: { daemon: 'waiting', runs: '5.21.3' },
     }),
-    'a process that could not be counted': patch({
+    'the API extensions of a running process could not be counted': patch({
       m2: { daemon: 'waiting', facts: { process: { pid: 7, exe: null, extensions: null } } },
     }),
   });
@@ -80,37 +87,47 @@ test('schemas that do not go together', async () => {
   const rows = (m2: number, databaseSchema?: number) =>
     patch({}, { row: { m2: { schema: m2 } }, ...(databaseSchema === undefined ? {} : { databaseSchema }) });
   await expectPlannerGolden('version-schemas', {
-    'a row is ahead': rows(74),
-    'the database is ahead': patch({}, { databaseSchema: 74 }),
-    'a row is behind': rows(72),
-    'a row is behind, and not wrong': patch({}, { rows: { m1: 402, m2: 387, m3: 402 }, row: { m2: { schema: 72 } } }),
-    'the database is behind': patch({}, { databaseSchema: 72 }),
-    'the schema of the database is not known': of(() => withDatabaseSchema(downgradedAll(), null), {
+    'a row has a newer schema': rows(74),
+    'the database has a newer schema': patch({}, { databaseSchema: 74 }),
+    'a row has an older schema': rows(72),
+    'a row has an older schema and the correct count': patch(
+      {},
+      { rows: { m1: 402, m2: 387, m3: 402 }, row: { m2: { schema: 72 } } },
+    ),
+    'the database has an older schema': patch({}, { databaseSchema: 72 }),
+    'the database schema is unknown': of(() => withDatabaseSchema(downgradedAll(), null), {
       strategy: 'patch-in-place',
     }),
-    'the database is ahead, and no row is wrong': patch({}, { rows: 387, databaseSchema: 74 }),
+    'the database has a newer schema, and all recorded counts are correct': patch(
+      {},
+      { rows: 387, databaseSchema: 74 },
+    ),
   });
 });
 
 test('tracks that would be crossed', async () => {
   await expectPlannerGolden('version-tracks', {
-    'rows of a later release of the track': below('5.21.2', 402),
-    'rows of no release at all': below('5.21.2', 399),
-    'rows of another track alone': below('5.21.2', 429),
-    'rows that two tracks have': below('5.21.2', 433),
-    'rows that two tracks have, and one member follows the other one': below('5.21.2', 433, {
+    'the recorded count belongs to a later release of the same track': below('5.21.2', 402),
+    'the recorded count matches no release': below('5.21.2', 399),
+    'the recorded count exists only in another track': below('5.21.2', 429),
+    'the recorded count exists in two tracks': below('5.21.2', 433),
+    'the recorded count exists in two tracks, and the members follow the other track': below('5.21.2', 433, {
       snap: snapOf('5.21.2', { tracking: '6/stable' }),
     }),
-    'rows that two tracks have, following nothing': below('5.21.2', 433, {
+    'the recorded count exists in two tracks, and the members follow no channel': below('5.21.2', 433, {
       snap: snapOf('5.21.2', { tracking: null }),
     }),
-    'rows that share no more than the count with another track': below('5.0.1', 317, {
+    'the recorded version shares only its count with another track': below('5.0.1', 317, {
       snap: snapOf('5.0.1', { tracking: '4.0/stable' }),
     }),
-    'a release that is no LTS': below('6.1', 420),
-    'a release that is not in the table': below('5.21.2', 402, { snap: snapOf('5.21.2', { version: '5.21.9-abc' }) }),
-    'a word that names no release': below('5.21.2', 402, { snap: snapOf('5.21.2', { version: 'git-1a2b3c4' }) }),
-    'no row is wrong': below('6.1', 387),
+    'a non-LTS release': below('6.1', 420),
+    'a version that is not in the release table': below('5.21.2', 402, {
+      snap: snapOf('5.21.2', { version: '5.21.9-abc' }),
+    }),
+    'a version string that is not a release number': below('5.21.2', 402, {
+      snap: snapOf('5.21.2', { version: 'git-1a2b3c4' }),
+    }),
+    'all recorded counts are correct': below('6.1', 387),
   });
 });
 
@@ -136,24 +153,29 @@ test('rows that a live database may not be given', async () => {
     ),
   });
   await expectPlannerGolden('version-live', {
-    'nobody serves': of(() => downgradedAll(), { strategy: 'sql-live' }),
-    'the one that serves gave no table': live({ m1: { facts: { nodes: null } } }),
-    'the one that serves gave a dump': of(() => dump(putBackWhileServing()), { strategy: 'sql-live' }),
-    'two serve and gave no table': live({
+    'no member is online': of(() => downgradedAll(), { strategy: 'sql-live' }),
+    'the online member returned no nodes table': live({ m1: { facts: { nodes: null } } }),
+    'the online member returned a dump': of(() => dump(putBackWhileServing()), { strategy: 'sql-live' }),
+    'two online members returned no nodes table': live({
       m1: { facts: { nodes: null } },
       m2: { daemon: 'serving', facts: { nodes: null } },
     }),
-    'all is well': of(() => observationOf({ members: three({ build: '5.21.2' }) }), { strategy: 'sql-live' }),
-    'rows of members that wait': live({ m2: { daemon: 'waiting' }, m3: { daemon: 'waiting' } }),
-    'a row of a member that is stopped': live({ m3: { daemon: 'stopped' } }),
-    'different binaries': mixed(),
-    'the row of a server has a lower schema': mixed({ m1: { schema: 72 } }, {}, 73),
-    'two rows have a lower schema': mixed({ m1: { schema: 72 }, m2: { schema: 72 } }, {}, 73),
-    'the database has another schema than rows and servers': mixed({}, {}, 74),
-    'the schema of the database is not known': of(() => withDatabaseSchema(putBackWhileServing(), null), {
+    'the cluster is healthy': of(() => observationOf({ members: three({ build: '5.21.2' }) }), {
       strategy: 'sql-live',
     }),
-    'the schema of the running binary is not known': mixed(
+    'the wrong recorded counts belong to waiting members': live({
+      m2: { daemon: 'waiting' },
+      m3: { daemon: 'waiting' },
+    }),
+    'a wrong recorded count belongs to a stopped member': live({ m3: { daemon: 'stopped' } }),
+    'different binaries': mixed(),
+    'the row of an online member has an older schema': mixed({ m1: { schema: 72 } }, {}, 73),
+    'two rows have an older schema': mixed({ m1: { schema: 72 }, m2: { schema: 72 } }, {}, 73),
+    'the database schema differs from the rows and the binaries': mixed({}, {}, 74),
+    'the database schema is unknown': of(() => withDatabaseSchema(putBackWhileServing(), null), {
+      strategy: 'sql-live',
+    }),
+    'the schema of the running binary is unknown': mixed(
       {},
       {
         m1: { facts: { binaries: [binaryLike('5.21.3', { schema: null })] } },
@@ -161,8 +183,8 @@ test('rows that a live database may not be given', async () => {
     ),
     'a row is evacuated': mixed({ m1: { state: 'evacuated' } }),
     'a row is pending': mixed({ m1: { state: 'pending' } }),
-    'only pending rows are wrong': mixed({ m1: { state: 'pending' }, m2: { state: 'pending' } }),
-    'two lower versions have one count': of(
+    'only pending members have wrong recorded counts': mixed({ m1: { state: 'pending' }, m2: { state: 'pending' } }),
+    'two older versions have the same count': of(
       () => observationOf({ members: three({ build: '5.21.2' }, { m3: { build: '6.1' } }), rows: 402 }),
       { strategy: 'sql-live' },
     ),
@@ -181,61 +203,74 @@ test('daemons that are not as the strategy needs them', async () => {
       strategy: 'stop-patch-start',
     });
   await expectPlannerGolden('version-daemons', {
-    'all stopped': of(() => stoppedAll(), { strategy: 'patch-in-place' }),
-    'all waiting below rows': patch({ m1: waiting, m2: waiting, m3: waiting }),
-    'one waits and the others crash': patch({ m1: waiting }),
-    'one is stopped': patch({ m3: { daemon: 'stopped' } }),
-    'two are stopped': patch({ m2: { daemon: 'stopped' }, m3: { daemon: 'failed' } }),
-    'one serves': of(() => putBackWhileServing(), { strategy: 'patch-in-place' }),
-    'two serve': of(() => putBackWhileServing({ m2: { daemon: 'serving' } }), { strategy: 'patch-in-place' }),
-    'a snap that cannot stop a crashed daemon': of(
+    'all members are stopped': of(() => stoppedAll(), { strategy: 'patch-in-place' }),
+    'all members are waiting after a downgrade': patch({ m1: waiting, m2: waiting, m3: waiting }),
+    'one member is waiting, and the others crash-loop': patch({ m1: waiting }),
+    'one member is stopped': patch({ m3: { daemon: 'stopped' } }),
+    'two members are stopped': patch({ m2: { daemon: 'stopped' }, m3: { daemon: 'failed' } }),
+    'one member is online': of(() => putBackWhileServing(), { strategy: 'patch-in-place' }),
+    'two members are online': of(() => putBackWhileServing({ m2: { daemon: 'serving' } }), {
+      strategy: 'patch-in-place',
+    }),
+    'the snap cannot stop a crashed daemon': of(
       () => downgradedAll({ m1: { facts: { stopKnowsCrashed: false } }, m2: { facts: { stopKnowsCrashed: null } } }),
       { strategy: 'stop-patch-start' },
     ),
-    'a snap that cannot stop a waiting daemon': of(
+    'the snap cannot stop a waiting daemon': of(
       () => downgradedAll({ m1: { ...waiting, facts: { stopKnowsCrashed: false } } }),
       { strategy: 'stop-patch-start' },
     ),
-    'such a snap, where LXD is stopped': of(
+    'the snap cannot stop a crashed daemon, but LXD is already stopped': of(
       () => downgradedAll({ m1: { daemon: 'stopped', facts: { stopKnowsCrashed: false } } }),
       { strategy: 'stop-patch-start' },
     ),
-    'one instance stops, unsaid': stop({ m1: instances(1) }, null),
-    'two stop, three were said': stop({ m1: instances(2) }, 3),
-    'two stop, two were said': stop({ m1: instances(2) }, 2),
-    'two stop, to be said by the approver': stop({ m1: instances(2) }, 'at-approval'),
-    'none stops': stop({}, null),
-    'two would stop, and are kept': stop({ m1: instances(2) }, null, 'keep'),
-    'they were not counted': stop({ m1: { facts: { instances: null } } }, null),
-    'they were not counted where LXD crashes anyway': stop({ m2: { facts: { instances: null } } }, null),
-    'they were not counted, and are kept': stop({ m1: { facts: { instances: null } } }, null, 'keep'),
-    'all have the fix': fixed({}),
-    'all but one have the fix': fixed({ m3: { facts: { snap: snapOf('5.21.4', { version: '5.21.3-x' }) } } }),
-    'nothing wrong, one waits': of(() => observationOf({ members: three({ build: '5.21.2' }, { m1: waiting }) })),
-    'nothing wrong, two wait': of(() =>
+    'stopping one instance, without confirmation': stop({ m1: instances(1) }, null),
+    'stopping two instances, with three confirmed': stop({ m1: instances(2) }, 3),
+    'stopping two instances, with two confirmed': stop({ m1: instances(2) }, 2),
+    'stopping two instances, to be confirmed by the approver': stop({ m1: instances(2) }, 'at-approval'),
+    'there are no instances to stop': stop({}, null),
+    'two instances are kept running': stop({ m1: instances(2) }, null, 'keep'),
+    'the instances to stop could not be counted': stop({ m1: { facts: { instances: null } } }, null),
+    'the instances of a crash-looping member could not be counted': stop({ m2: { facts: { instances: null } } }, null),
+    'the instances could not be counted and are kept running': stop(
+      { m1: { facts: { instances: null } } },
+      null,
+      'keep',
+    ),
+    'all members run a self-correcting release': fixed({}),
+    'all members but one run a self-correcting release': fixed({
+      m3: { facts: { snap: snapOf('5.21.4', { version: '5.21.3-x' }) } },
+    }),
+    'no version skew, one member is waiting': of(() =>
+      observationOf({ members: three({ build: '5.21.2' }, { m1: waiting }) }),
+    ),
+    'no version skew, two members are waiting': of(() =>
       observationOf({ members: three({ build: '5.21.2' }, { m1: waiting, m2: waiting }) }),
     ),
-    'all wait, and no table was read': of(() =>
+    'all members are waiting, and the nodes table could not be read': of(() =>
       observationOf({ members: three({ build: '5.21.2', ...waiting }), rows: null }),
     ),
-    'one is stopped, and no table was read': of(() =>
+    'one member is stopped, and the nodes table could not be read': of(() =>
       observationOf({ members: three({ build: '5.21.2' }, { m1: { daemon: 'stopped' } }), rows: null }),
     ),
-    'different binaries, one waits': of(
+    'different binaries, and one member is waiting': of(
       () => observationOf({ members: three({ build: '5.21.2' }, { m3: { build: '5.21.3', ...waiting } }) }),
       { strategy: 'patch-in-place' },
     ),
-    'one went lower, and has no version': of(() => downgradedOne({ m3: { facts: { snap: null } } }), {
+    'one member was downgraded to an unknown version': of(() => downgradedOne({ m3: { facts: { snap: null } } }), {
       strategy: 'patch-in-place',
     }),
-    'one went lower, of unknown architecture': of(() => downgradedOne({ m3: { facts: { architecture: null } } }), {
-      strategy: 'patch-in-place',
-    }),
-    'two went lower, of two architectures': of(
+    'one member with an unknown architecture was downgraded': of(
+      () => downgradedOne({ m3: { facts: { architecture: null } } }),
+      {
+        strategy: 'patch-in-place',
+      },
+    ),
+    'two members with different architectures were downgraded': of(
       () => downgradedOne({ m2: { build: '5.21.2', daemon: 'crash-looping', facts: { architecture: 'aarch64' } } }),
       { strategy: 'patch-in-place' },
     ),
-    'one went lower than two that differ': of(
+    'one member was downgraded, and the other two have different versions': of(
       () =>
         observationOf({
           members: three(
@@ -245,8 +280,8 @@ test('daemons that are not as the strategy needs them', async () => {
         }),
       { strategy: 'patch-in-place' },
     ),
-    'one went lower': of(() => downgradedOne(), { strategy: 'patch-in-place' }),
-    'nobody answers': of(() =>
+    'one member was downgraded': of(() => downgradedOne(), { strategy: 'patch-in-place' }),
+    'all members are unreachable': of(() =>
       downgradedAll(Object.fromEntries(['m1', 'm2', 'm3'].map((name) => [name, { reach: UNREACHABLE }]))),
     ),
   });
@@ -259,21 +294,21 @@ test('healing that LXD could do meanwhile', async () => {
   const live = (each: Each) => of(() => putBackWhileServing(each), { strategy: 'sql-live' });
   const nodes = { source: 'disk' as const, at: NOW - 60_000, rows: [], databaseSchema: 73 };
   await expectPlannerGolden('version-healing', {
-    'it is on, and a server can switch it off': live({ m1: { facts: set(300) } }),
-    'it is on, and one waits': live({ m1: { facts: set(300) }, m2: { daemon: 'waiting' } }),
-    'it is on, and two wait': of(
+    'healing is on, and an online member can disable it': live({ m1: { facts: set(300) } }),
+    'healing is on, and one member is waiting': live({ m1: { facts: set(300) }, m2: { daemon: 'waiting' } }),
+    'healing is on, and two members are waiting': of(
       () => putBackWhileServing({ m1: { facts: set(300) }, m2: { daemon: 'waiting' }, m3: { daemon: 'waiting' } }),
       { strategy: 'stop-patch-start' },
     ),
-    'it is off where the live database is read, and on in a dump': live({
+    'healing is off in the live database and on in a dump': live({
       m1: { facts: set(0) },
       m2: { facts: { ...set(300), nodes }, daemon: 'waiting' },
     }),
-    'it is on in a dump alone, and the one that serves could not read it': live({
+    'healing is on in a dump, and the online member could not read the setting': live({
       m1: { facts: { settings: null } },
       m2: { facts: set(300) },
     }),
-    'nobody serves': patch(every(set(300))),
-    'it is not set': live({ m1: { facts: set(null) } }),
+    'no member is online': patch(every(set(300))),
+    'the healing threshold is not set': live({ m1: { facts: set(null) } }),
   });
 });

@@ -24,38 +24,52 @@ export const HOST: readonly Scenario[] = [
   of('clock-ahead', 'One clock is ahead', onM2({ clockOffsetMs: 9_000 })),
   of('clock-behind', 'One clock is behind', onM2({ clockOffsetMs: -9_000 })),
   of('clock-hours', 'One clock is hours ahead', onM2({ clockOffsetMs: 7_230_000 })),
-  of('clock-apart', 'Two clocks near ours, but not near each other', {
+  of('clock-apart', "Two clocks are close to the Lockstep host's clock but too far from each other", {
     members: three({}, { m1: { facts: { clockOffsetMs: 4_000 } }, m2: { facts: { clockOffsetMs: -4_000 } } }),
   }),
-  of('clock-ours', 'All clocks differ from ours', { members: three({ facts: { clockOffsetMs: 8_000 } }) }),
-  of('clock-limit', 'Five seconds are no skew', onM2({ clockOffsetMs: 5_000 })),
+  of('clock-ours', "All clocks differ from the Lockstep host's clock", {
+    members: three({ facts: { clockOffsetMs: 8_000 } }),
+  }),
+  of('clock-limit', 'An offset of five seconds is not clock skew', onM2({ clockOffsetMs: 5_000 })),
   of(
     'clock-log',
-    'LXD complains of the time',
+    'LXD logs time skew',
     onM2({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] }),
   ),
-  of('disk-low', 'No room for a backup', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } })),
-  of('disk-enough', 'Just room for a backup', onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 150_000_000 } })),
-  of('disk-full', 'LXD itself would stop', onM2({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } })),
-  of('disk-low-two', 'No room on two members', {
+  of(
+    'disk-low',
+    'Not enough disk space for a backup',
+    onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } }),
+  ),
+  of(
+    'disk-enough',
+    'Just enough disk space for a backup',
+    onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 150_000_000 } }),
+  ),
+  of(
+    'disk-full',
+    'Too little disk space for LXD to run',
+    onM2({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } }),
+  ),
+  of('disk-low-two', 'Low disk space on two members', {
     members: three(
       { facts: { disk: { databaseBytes: 2_500_000_000, freeBytes: 1_200_000_000 } } },
       { m1: { facts: {} } },
     ),
   }),
-  of('marker-theirs', 'Another installation is at work', onM2({ marker: THEIR_MARKER })),
-  of('marker-ours', 'Our own marker', onM2({ marker: { ...THEIR_MARKER, isOurs: true } })),
-  of('marker-over', 'A marker after its deadline', onM2({ marker: { ...THEIR_MARKER, isOver: true } })),
-  of('marker-unreadable', 'Something that is no marker', onM2({ marker: { kind: 'unreadable' } })),
-  of('marker-two', 'Two members are held', {
+  of('marker-theirs', 'Another installation holds the lock', onM2({ marker: THEIR_MARKER })),
+  of('marker-ours', 'This installation holds the lock', onM2({ marker: { ...THEIR_MARKER, isOurs: true } })),
+  of('marker-over', 'An expired lock', onM2({ marker: { ...THEIR_MARKER, isOver: true } })),
+  of('marker-unreadable', 'An invalid lock file', onM2({ marker: { kind: 'unreadable' } })),
+  of('marker-two', 'Two members are locked', {
     members: three({ facts: { marker: THEIR_MARKER } }, { m1: { facts: { marker: null } } }),
   }),
-  of('healing-on', 'Automatic healing while a member is out of reach', {
+  of('healing-on', 'Automatic healing is on while a member is unreachable', {
     members: three({ facts: ON }, { m3: { reach: UNREACHABLE } }),
   }),
   of('healing-on-in-step', 'Automatic healing on a healthy cluster', { members: three({ facts: ON }) }),
-  of('refresh-doing', 'A refresh is under way', onM2({ changes: [change('Doing')] })),
-  of('refresh-doing-two', 'Refreshes are under way on two members', {
+  of('refresh-doing', 'A refresh is in progress', onM2({ changes: [change('Doing')] })),
+  of('refresh-doing-two', 'Refreshes are in progress on two members', {
     members: three(
       { facts: { changes: [change('Doing'), change('Do', 'Auto-refresh 3 snaps')] } },
       { m1: { facts: {} } },
@@ -63,12 +77,12 @@ export const HOST: readonly Scenario[] = [
   }),
   of(
     'refresh-done',
-    'Refreshes that are over, or of another snap',
+    'Refreshes that have finished or belong to another snap',
     onM2({
       changes: [change('Done'), change('Error'), change('Hold'), change('Doing', 'Refresh "core22" snap')],
     }),
   ),
-  of('refresh-blocked', 'A refresh is held up by the daemon that waits', {
+  of('refresh-blocked', 'A waiting daemon blocks a refresh', {
     members: three(
       { build: '5.0.1' },
       { m1: { build: '5.0.2', daemon: 'waiting', facts: { changes: [change('Doing')] } } },
@@ -76,7 +90,7 @@ export const HOST: readonly Scenario[] = [
   }),
   of('not-held', 'Refreshes are not held', { members: three({ facts: { snap: UNHELD } }) }),
   of('not-held-one', 'Refreshes are not held on one member', onM2({ snap: { ...UNHELD, tracking: null } })),
-  of('not-held-cohort', 'Not held, but in a cohort', {
+  of('not-held-cohort', 'Refreshes are not held, but the members are in a cohort', {
     members: three({ facts: { snap: { ...UNHELD, inCohort: true } } }),
   }),
   of(
@@ -87,41 +101,49 @@ export const HOST: readonly Scenario[] = [
   of('snap-broken', 'The snap is broken', onM2({ snap: snapOf('5.0.2-838e1b2', '502', { broken: true }) }, 'stopped')),
   of(
     'patch-left',
-    'A patch file of somebody',
+    'A patch file that Lockstep did not write',
     onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } }),
   ),
   of(
     'patch-left-ours',
-    'A patch file of a run of ours',
+    'A patch file from a Lockstep run',
     onM2({
       leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' },
     }),
   ),
   of('patch-left-empty', 'An empty patch file', onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } })),
-  of('patch-left-local', 'A patch of the local database', onM2({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } })),
-  of('patch-left-both', 'Patches of both databases on two members', {
+  of(
+    'patch-left-local',
+    'A patch file for the local database',
+    onM2({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
+  ),
+  of('patch-left-both', 'Patch files for both databases on two members', {
     members: three(
       { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x', patchLocal: true } } },
       { m1: { facts: {} } },
     ),
   }),
-  of('recovery-tarball', 'A recovery waits', onM2({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } })),
-  of('lxd-debug', 'A binary that replaces the snap’s', onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })),
-  of('leftovers-unread', 'Left-overs could not be looked for', onM2({ leftovers: null })),
+  of(
+    'recovery-tarball',
+    'A recovery tarball is present',
+    onM2({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
+  ),
+  of('lxd-debug', 'lxd.debug overrides the snap binary', onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })),
+  of('leftovers-unread', 'The check for leftover files failed', onM2({ leftovers: null })),
   of(
     'table-from-disk',
-    'Members serve, and the table comes from a copy',
+    'Members are online, and the nodes table comes from a dump',
     { members: three({}), source: 'disk' },
     { checks: ['5.0.4'] },
   ),
   of(
     'tables-differ',
-    'Members read different tables',
+    'Members report different nodes tables',
     onM2({ nodes: { source: 'live', at: 0, rows: [ROW], databaseSchema: 60 } }),
   ),
   of(
     'no-table',
-    'Members serve, and no table could be read',
+    'Members are online, and the nodes table could not be read',
     { members: three({}), rows: null },
     { checks: ['5.0.4'] },
   ),
@@ -143,10 +165,10 @@ export const HOST: readonly Scenario[] = [
   ),
   of(
     'parts-missing',
-    'Facts are missing without a word',
+    'Facts are missing, but the probe reported no error',
     onM2({ snap: null, unit: null, binaries: [], process: null, api: null, clustered: null, clusterAddress: null }),
   ),
-  of('many-things', 'Several things at once', {
+  of('many-things', 'Several problems at once', {
     members: three(
       {
         build: '5.0.1',

@@ -46,7 +46,7 @@ export const MEMBERS: readonly Scenario[] = [
   ...REACHES.map(([name, reach]) => of(`reach-${name}-all`, `Every member: ${name}`, { members: three({ reach }) })),
   of(
     'reach-two',
-    'Two members, two reasons',
+    'Two members are unreachable for different reasons',
     {
       members: three({}, { m2: { reach: { kind: 'sudo-refused', text: 'x' } }, m3: { reach: UNREACHABLE } }),
     },
@@ -54,7 +54,7 @@ export const MEMBERS: readonly Scenario[] = [
   ),
   of(
     'partition',
-    'The cluster has not heard of the unreachable member either',
+    'An unreachable member also has a stale heartbeat',
     {
       members: three({}, { m3: { reach: UNREACHABLE } }),
       row: { m3: { heartbeatMs: NOW - 61_000 } },
@@ -62,14 +62,19 @@ export const MEMBERS: readonly Scenario[] = [
     { checks: ['5.0.1', '5.0.4'] },
   ),
   of('daemon-stopped', 'LXD is stopped on one member', onM2({}, 'stopped')),
-  of('daemon-stopped-two', 'LXD is stopped on two of five', { members: stoppedOfFive(['m4', 'm5']) }),
-  of('daemon-stopped-all', 'LXD is stopped everywhere, the versions fit', { members: three({ daemon: 'stopped' }) }),
-  of('quorum-lost', 'Two of three are stopped', {
+  of('daemon-stopped-two', 'LXD is stopped on two of five members', { members: stoppedOfFive(['m4', 'm5']) }),
+  of('daemon-stopped-all', 'LXD is stopped on all members, and versions are consistent', {
+    members: three({ daemon: 'stopped' }),
+  }),
+  of('quorum-lost', 'Two of three members are stopped', {
     members: three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }),
     source: 'disk',
   }),
-  of('quorum-lost-of-five', 'Two voters of five are stopped', { members: stoppedOfFive(['m2', 'm3']), source: 'disk' }),
-  of('quorum-lost-unreachable', 'A daemon finds no leader, the others are out of sight', {
+  of('quorum-lost-of-five', 'Two voters are stopped in a five-member cluster', {
+    members: stoppedOfFive(['m2', 'm3']),
+    source: 'disk',
+  }),
+  of('quorum-lost-unreachable', 'A daemon finds no leader, and the other members are unreachable', {
     members: [
       {
         name: 'm1',
@@ -82,15 +87,19 @@ export const MEMBERS: readonly Scenario[] = [
       { name: 'm3', reach: UNREACHABLE },
     ],
   }),
-  of('daemon-failed', 'systemd gave up on one member', onM2({}, 'failed')),
+  of('daemon-failed', 'The systemd unit has failed on one member', onM2({}, 'failed')),
   of('daemon-disabled', 'The service is disabled and down', onM2({ unit: OFF }, 'stopped')),
-  of('daemon-starting', 'LXD was started just now', {
+  of('daemon-starting', 'LXD has just started', {
     members: three({}, { m1: { daemon: 'waiting', facts: { log: [] } } }),
   }),
-  of('daemons-starting', 'LXD was started just now on two', {
+  of('daemons-starting', 'LXD has just started on two members', {
     members: three({ daemon: 'waiting', facts: { log: [] } }, { m1: { daemon: 'serving' } }),
   }),
-  of('daemon-silent', 'A steady process that nobody can ask', onM2({ ready: 'no-answer', log: [] }, 'waiting')),
+  of(
+    'daemon-silent',
+    'The process is stable, but the API does not respond',
+    onM2({ ready: 'no-answer', log: [] }, 'waiting'),
+  ),
   of(
     'daemon-unknown',
     'Neither the service nor the process could be read',
@@ -98,7 +107,7 @@ export const MEMBERS: readonly Scenario[] = [
   ),
   of(
     'crash-patch-failed',
-    'A patch file that SQL does not take',
+    'A patch file has an SQL syntax error',
     onM2(
       {
         log: [
@@ -120,32 +129,41 @@ export const MEMBERS: readonly Scenario[] = [
   }),
   of(
     'crash-start-failed',
-    'A line that a start failed, and no more',
+    'The log only says that LXD failed to start',
     onM2({ log: [fatal('snap_failed', '=> LXD failed to start')] }, 'crash-looping'),
   ),
   of(
     'raft-damaged',
-    'The raft log can not be opened',
+    'The raft log cannot be opened',
     onM2(
       { log: [fatal('dqlite_start_failed', 'Failed to start dqlite server: raft_start(): io: closed segment')] },
       'crash-looping',
     ),
   ),
-  of('heartbeat-stale', 'The cluster has lost a member that serves', {
+  of('heartbeat-stale', 'An online member has a stale heartbeat', {
     members: three({}),
     row: { m3: { heartbeatMs: NOW - 35_000 } },
   }),
-  of('heartbeat-stale-two', 'The cluster has lost two members that serve', {
+  of('heartbeat-stale-two', 'Two online members have stale heartbeats', {
     members: three({}),
     row: { m2: { heartbeatMs: NOW - 3_700_000 }, m3: { heartbeatMs: null } },
   }),
-  of('heartbeat-stale-all', 'All heartbeats are old', {
+  of('heartbeat-stale-all', 'All heartbeats are stale', {
     members: three({}),
     row: { m1: SILENT, m2: SILENT, m3: SILENT },
   }),
-  of('inventory-no-row', 'A configured member without a row', { members: three({}), row: { m3: null } }),
-  of('inventory-no-rows', 'Two configured members without rows', { members: three({}), row: { m2: null, m3: null } }),
-  of('inventory-stranger', 'A row that is not configured', { members: three({}), row: { m3: { name: 'other' } } }),
+  of('inventory-no-row', 'A configured member has no row in the nodes table', {
+    members: three({}),
+    row: { m3: null },
+  }),
+  of('inventory-no-rows', 'Two configured members have no row in the nodes table', {
+    members: three({}),
+    row: { m2: null, m3: null },
+  }),
+  of('inventory-stranger', 'The nodes table lists a member that is not configured', {
+    members: three({}),
+    row: { m3: { name: 'other' } },
+  }),
   of('inventory-swapped', 'Swapped addresses', {
     members: three(
       {},
@@ -157,37 +175,41 @@ export const MEMBERS: readonly Scenario[] = [
   }),
   of(
     'inventory-same-host',
-    'One host behind two names',
+    'Two member names point to the same host',
     onM2({
       clusterAddress: '10.0.0.1:8443',
       api: { version: '5.0.2', extensions: [], serverName: 'm1', clustered: true, clusterAddress: '10.0.0.1:8443' },
     }),
   ),
-  of('inventory-raft', 'A raft node without a row', {
+  of('inventory-raft', 'A raft node has no row in the nodes table', {
     members: three({ facts: { raft: raftOf(['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.9']) } }),
   }),
-  of('inventory-certificate', 'One member of another cluster', onM2({ clusterCertificate: 'bad'.padEnd(64, '0') })),
+  of(
+    'inventory-certificate',
+    'One member belongs to another cluster',
+    onM2({ clusterCertificate: 'bad'.padEnd(64, '0') }),
+  ),
   of(
     'own-row-missing',
-    'LXD does not find its own row',
+    'LXD cannot find its own row in the nodes table',
     onM2({ log: [fatal('address_mismatch', 'updated 0 rows instead of 1')] }, 'crash-looping'),
   ),
-  of('own-row-address', 'An address that stands in no row', onM2({ clusterAddress: '10.9.9.9:8443' })),
+  of('own-row-address', "A member's address is not in the nodes table", onM2({ clusterAddress: '10.9.9.9:8443' })),
   of('lxd-missing', 'No LXD on one member', onM2({ ...NO_LXD, install: 'absent' })),
-  of('lxd-missing-all', 'No LXD anywhere', { members: three({ facts: { ...NO_LXD, install: 'absent' } }) }),
-  of('not-a-snap', 'LXD from a package on one member', onM2({ install: 'not-a-snap' })),
-  of('not-a-snap-all', 'LXD from a package everywhere', {
+  of('lxd-missing-all', 'No LXD on any member', { members: three({ facts: { ...NO_LXD, install: 'absent' } }) }),
+  of('not-a-snap', 'LXD is not a snap on one member', onM2({ install: 'not-a-snap' })),
+  of('not-a-snap-all', 'LXD is not a snap on any member', {
     members: three({ facts: { ...NO_LXD, install: 'not-a-snap' } }),
   }),
   of(
     'not-clustered',
-    'One member stands alone',
+    'One member is not clustered',
     onM2({ clustered: false, nodes: null, clusterAddress: null, raft: [], api: null }),
   ),
-  of('not-clustered-all', 'Every member stands alone', {
+  of('not-clustered-all', 'No member is clustered', {
     members: three({ facts: { clustered: false, nodes: null, clusterAddress: null, raft: [], api: null } }),
   }),
-  of('evacuated', 'An evacuated member that serves', { members: three({}), row: { m3: { state: 'evacuated' } } }),
+  of('evacuated', 'An evacuated member that is online', { members: three({}), row: { m3: { state: 'evacuated' } } }),
   of('evacuated-stopped', 'An evacuated member that is stopped', {
     members: three({}, { m3: { daemon: 'stopped' } }),
     row: { m3: { state: 'evacuated' } },
@@ -197,17 +219,17 @@ export const MEMBERS: readonly Scenario[] = [
     members: three({}),
     row: { m3: { state: 'pending', name: 'new' } },
   }),
-  of('dead-row', 'Nobody serves since the row of an unreachable member differs', {
+  of('dead-row', 'No member is online because an unreachable member has a different recorded count', {
     members: three({ build: '5.0.1', daemon: 'crash-looping' }, { m3: { reach: UNREACHABLE } }),
     rows: { m1: 313, m2: 313, m3: 318 },
   }),
-  of('dead-row-serving', 'Somebody serves beside an unreachable member with another row', {
+  of('dead-row-serving', 'Members are online although an unreachable member has a different recorded count', {
     members: three({}, { m3: { reach: UNREACHABLE } }),
     row: { m3: { heartbeatMs: NOW - 60_000 } },
     rows: { m3: 336 },
   }),
-  of('lxcfs-dead', 'LXCFS is gone under running instances', onM2({ lxcfsPid: null, ...instances(1) })),
-  of('lxcfs-dead-many', 'LXCFS is gone under instances of two members', {
+  of('lxcfs-dead', 'LXCFS has exited while instances are running', onM2({ lxcfsPid: null, ...instances(1) })),
+  of('lxcfs-dead-many', 'LXCFS has exited on two members while instances are running', {
     members: three({ facts: { lxcfsPid: null, ...instances(3) } }, { m1: { facts: {} } }),
   }),
 ];

@@ -22,13 +22,14 @@ import {
 export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-patch-in-place',
-    about: 'All crash-loop behind: every strategy asked for',
+    about: 'All members crash-loop after a downgrade; every strategy is requested',
     observation: downgradedAll(),
     asks: ALL,
   },
   {
     name: 'plan-patch-in-place-instances',
-    about: 'All crash-loop behind, instances run, LXD will start others, healing is on, refreshes are not held',
+    about:
+      'All members crash-loop after a downgrade, with running and autostart instances, healing on and no refresh hold',
     observation: downgradedAll({
       m1: { facts: { ...STARTS, ...ON, ...UNHELD, ...instances(3) } },
       m2: { facts: { ...STARTS, ...ON, ...instances(1) } },
@@ -38,13 +39,13 @@ export const PLANS: readonly Scenario[] = [
   },
   {
     name: 'plan-patch-in-place-blind',
-    about: 'All crash-loop behind; settings, autostart and instances could not be read',
+    about: 'All members crash-loop after a downgrade; settings and autostart instances could not be read',
     observation: downgradedAll(everywhere(BLIND)),
     asks: [STOP, { ...STOP, instances: 'stop' }],
   },
   {
     name: 'plan-patch-rows',
-    about: 'Rows with several counts, one evacuated, the first member no voter',
+    about: 'Recorded counts differ, one member is evacuated, and the first member is not a voter',
     observation: downgradedAll(everywhere(raft('stand-by', 'voter', 'voter')), {
       rows: { m1: 402, m2: 433, m3: 387 },
       row: { m1: { state: 'evacuated' } },
@@ -53,31 +54,31 @@ export const PLANS: readonly Scenario[] = [
   },
   {
     name: 'plan-patch-no-kept',
-    about: 'Nobody keeps the build of before',
+    about: 'No member retains the previous revision',
     observation: downgradedAll(Object.fromEntries(['m1', 'm2', 'm3'].map((name) => [name, { kept: [] }]))),
     asks: [STOP],
   },
   {
     name: 'plan-patch-refresh-hangs',
-    about: 'A refresh hangs on the crash loop',
+    about: 'The crash loop blocks a refresh',
     observation: downgradedAll({ m2: { facts: DOING } }),
     asks: [STOP],
   },
   {
     name: 'plan-stop-patch-start',
-    about: 'All are stopped, behind: every strategy asked for',
+    about: 'All members are stopped after a downgrade; every strategy is requested',
     observation: stoppedAll(),
     asks: ALL,
   },
   {
     name: 'plan-stop-mixed-phases',
-    about: 'One is stopped, the others retry',
+    about: 'One member is stopped, and the others crash-loop',
     observation: downgradedAll({ m3: { daemon: 'stopped' } }),
     asks: ALL,
   },
   {
     name: 'plan-stop-instances',
-    about: 'One serves with two instances; stopping was asked for',
+    about: 'One member is online with two instances, and the request is to stop them',
     observation: putBackWhileServing({ m1: { facts: { ...instances(2), ...ON } } }),
     asks: [
       STOP,
@@ -89,58 +90,58 @@ export const PLANS: readonly Scenario[] = [
   },
   {
     name: 'plan-stop-one-instance',
-    about: 'One serves with one instance',
+    about: 'One member is online with one instance',
     observation: putBackWhileServing({ m1: { facts: instances(1) } }),
     asks: [STOP, { ...STOP, instances: 'stop', confirmStop: 1 }],
   },
   {
     name: 'plan-sql-live',
-    about: 'One serves, two crash-loop: every strategy asked for',
+    about: 'One member is online and two crash-loop; every strategy is requested',
     observation: putBackWhileServing(),
     asks: ALL,
   },
   {
     name: 'plan-sql-live-healing',
-    about: 'The same with automatic healing, unheld refreshes and instances',
+    about: 'One member is online and two crash-loop, with instances, healing on and no refresh hold',
     observation: putBackWhileServing(everywhere({ ...ON, ...UNHELD, ...STARTS, ...instances(2) })),
     asks: [],
   },
   {
     name: 'plan-sql-live-up',
-    about: 'Rows below two serving members',
+    about: 'The recorded counts of two online members are too low',
     observation: observationOf({ members: three({ build: '5.21.3' }, { m3: { build: '5.21.2' } }), rows: 387 }),
     asks: ALL,
   },
   {
     name: 'plan-sql-live-both',
-    about: 'Rows above and below serving members',
+    about: 'One online member has a recorded count that is too low, another one that is too high',
     observation: observationOf({ members: three({ build: '5.21.3' }), rows: { m1: 387, m2: 433 } }),
     asks: [LIVE],
   },
   {
     name: 'plan-sql-live-all',
-    about: 'All serve, all rows are below',
+    about: 'All members are online, and all recorded counts are too low',
     observation: observationOf({ members: three({ build: '5.21.3' }), rows: 387 }),
   },
   {
     name: 'plan-align-forward',
-    about: 'One went lower: every strategy asked for',
+    about: 'One member was downgraded; every strategy is requested',
     observation: downgradedOne(),
     asks: [...ALL, { ...ALIGN, to: '5.21.2' }, { ...ALIGN, to: '32455' }, { to: '5.21.2' }],
   },
   {
     name: 'plan-align-forward-instances',
-    about: 'One went lower; instances run there, healing is on',
+    about: 'One member was downgraded, with running instances and healing on',
     observation: downgradedOne(everywhere({ ...ON, ...instances(2), ...STARTS })),
   },
   {
     name: 'plan-align-unheld',
-    about: 'One went lower, refreshes are not held',
+    about: 'One member was downgraded, and refreshes are not held',
     observation: downgradedOne({ m3: { facts: UNHELD } }),
   },
   {
     name: 'plan-align-two',
-    about: 'Two went lower',
+    about: 'Two members were downgraded',
     observation: observationOf({
       members: three(
         { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' },
@@ -152,13 +153,13 @@ export const PLANS: readonly Scenario[] = [
   },
   {
     name: 'plan-align-architecture',
-    about: 'The lower member is of another architecture',
+    about: 'The downgraded member has a different architecture',
     observation: downgradedOne({ m3: { facts: { architecture: 'aarch64' } } }),
     asks: [ALIGN, PATCH],
   },
   {
     name: 'plan-align-upgrade',
-    about: 'One went ahead and waits',
+    about: 'One member was upgraded and is waiting',
     observation: observationOf({ members: three({ build: '5.21.2' }, { m1: WAITS }) }),
     asks: [
       ...ALL,
@@ -170,19 +171,19 @@ export const PLANS: readonly Scenario[] = [
   },
   {
     name: 'plan-align-put-back-two',
-    about: 'Two went ahead and wait',
+    about: 'Two members were upgraded and are waiting',
     observation: observationOf({ members: three({ build: '5.21.2' }, { m1: WAITS, m2: WAITS }) }),
     asks: [{ ...ALIGN, to: '5.21.2' }, LIVE],
   },
   {
     name: 'plan-align-held-up',
-    about: 'The waiting member is held by its own change',
+    about: 'The waiting member has an unfinished snapd change',
     observation: observationOf({ members: three({ build: '5.21.2' }, { m1: { ...WAITS, facts: DOING } }) }),
     asks: [{ ...ALIGN, to: '5.21.2' }],
   },
   {
     name: 'plan-align-healing',
-    about: 'One waits and healing is on',
+    about: 'One member is waiting, and healing is on',
     observation: observationOf({ members: three({ build: '5.21.2', facts: ON }, { m1: { ...WAITS, facts: ON } }) }),
     asks: [ALIGN],
   },

@@ -11,7 +11,7 @@ const BREAK = { strategy: 'unblock-dead-row' } as const;
 function dead(name: string, about: string, observation: ClusterObservation): Scenario {
   return {
     name: `refused-dead-row-${name}`,
-    about: `A member is to be given up, but: ${about}`,
+    about: `Excluding a dead member is refused: ${about}`,
     observation,
     asks: [BREAK],
   };
@@ -34,38 +34,42 @@ function voters(...ids: readonly number[]): Partial<MemberFacts> {
 }
 
 export const DEAD_ROW_REFUSALS: readonly Scenario[] = [
-  dead('answers', 'everybody answers', downgradedAll()),
+  dead('answers', 'all members are reachable', downgradedAll()),
   ...(['auth-failed', 'host-key-refused', 'sudo-refused', 'garbled', 'lost', 'timed-out'] as const).map((kind) =>
-    dead(kind, `its host: ${kind}`, answering(kind)),
+    dead(kind, `the connection to its host fails with ${kind}`, answering(kind)),
   ),
-  dead('heard', 'LXD has just heard of it', deadRow({}, { row: { m3: { heartbeatMs: NOW - 59_000 } } })),
-  dead('two', 'two do not answer', deadRow({ m2: { reach: UNREACHABLE } })),
-  dead('serves', 'somebody serves', deadRow({ m1: { daemon: 'serving' } })),
-  dead('stopped', 'a living member is stopped', deadRow({ m2: { daemon: 'stopped' } })),
-  dead('mixed', 'the living differ', deadRow({ m2: { build: '5.21.3', daemon: 'waiting' } })),
-  dead('odd-row', 'a living row is odd too', deadRow({}, { rows: { m1: 402, m3: 402 } })),
-  dead('all-odd', 'all rows are odd', deadRow({}, { rows: 402 })),
+  dead('heard', 'its heartbeat is recent', deadRow({}, { row: { m3: { heartbeatMs: NOW - 59_000 } } })),
+  dead('two', 'two members are unreachable', deadRow({ m2: { reach: UNREACHABLE } })),
+  dead('serves', 'a member is online', deadRow({ m1: { daemon: 'serving' } })),
+  dead('stopped', 'a surviving member is stopped', deadRow({ m2: { daemon: 'stopped' } })),
+  dead(
+    'mixed',
+    'the surviving members run different versions',
+    deadRow({ m2: { build: '5.21.3', daemon: 'waiting' } }),
+  ),
+  dead('odd-row', 'a surviving member also has a wrong recorded count', deadRow({}, { rows: { m1: 402, m3: 402 } })),
+  dead('all-odd', 'all recorded counts are wrong', deadRow({}, { rows: 402 })),
   dead('schema-newer', 'its row has a newer schema', deadRow({}, { row: { m3: { schema: 78 } } })),
   dead('schema-older', 'its row has an older schema', deadRow({}, { row: { m3: { schema: 72 } } })),
   dead('database-older', 'the database has an older schema', deadRow({}, { databaseSchema: 72 })),
-  dead('no-table', 'no table', deadRow({}, { rows: null })),
+  dead('no-table', 'the nodes table could not be read', deadRow({}, { rows: null })),
   dead('no-row', 'it has no row', deadRow({}, { row: { m3: null } })),
   dead('pending', 'its row is pending', deadRow({}, { row: { m3: { state: 'pending' } } })),
   dead('evacuated', 'it is evacuated', deadRow({}, { row: { m3: { state: 'evacuated' } } })),
   dead(
     'other-cause',
-    'another fatal line',
+    'the log shows a different fatal error',
     deadRow({ m2: { facts: { log: [logLine('patch_failed', 'fatal', 'x')] } } }),
   ),
-  dead('no-cause', 'no fatal line', deadRow({ m2: { facts: { log: [] } } })),
+  dead('no-cause', 'the log shows no fatal error', deadRow({ m2: { facts: { log: [] } } })),
   dead(
     'leader',
-    'a living member looks for a leader',
+    'a surviving member is waiting for a leader',
     deadRow({ m2: { daemon: 'waiting', facts: { log: [logLine('no_leader', 'blocked', 'x')] } } }),
   ),
   dead(
     'lower-row',
-    'its row is below',
+    'its recorded count is lower, yet the others crash-loop',
     observationOf({
       members: three({ build: '5.21.3', daemon: 'crash-looping' }, { m3: { build: '5.21.2', reach: UNREACHABLE } }),
       row: { m3: SILENT },
@@ -73,17 +77,21 @@ export const DEAD_ROW_REFUSALS: readonly Scenario[] = [
   ),
   dead(
     'majority',
-    'no majority of voters without it',
+    'there is no quorum without it',
     deadRow({ m1: { facts: voters(1, 3) }, m2: { facts: voters(1, 3) } }),
   ),
-  dead('spare', 'it is no voter', deadRow({ m1: { facts: voters(1, 2) }, m2: { facts: voters(1, 2) } })),
-  dead('bump', 'a count that is bumped', deadRow({ m2: { facts: { extensionBump: 2 } } })),
+  dead('spare', 'it is not a voter', deadRow({ m1: { facts: voters(1, 2) }, m2: { facts: voters(1, 2) } })),
+  dead('bump', 'the API extension count is artificially bumped', deadRow({ m2: { facts: { extensionBump: 2 } } })),
   dead(
     'patch',
-    'somebody left a file',
+    'a foreign patch file exists',
     deadRow({ m2: { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } } } }),
   ),
-  dead('track', 'its row is of another track', deadRow({}, { rows: { m3: 420 } })),
-  dead('disk', 'no room for a backup', deadRow({ m2: { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } } })),
-  dead('same-row', 'its row is like all others', deadRow({}, { rows: { m3: 387 } })),
+  dead('track', 'its recorded count belongs to another track', deadRow({}, { rows: { m3: 420 } })),
+  dead(
+    'disk',
+    'there is not enough disk space for a backup',
+    deadRow({ m2: { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } } }),
+  ),
+  dead('same-row', 'its recorded count matches the others', deadRow({}, { rows: { m3: 387 } })),
 ];

@@ -23,7 +23,7 @@ function onM2(name: string, about: string, facts: Partial<MemberFacts>): Scenari
 function patch(name: string, about: string, observation: ClusterObservation): Scenario {
   return {
     name: `refused-${name}`,
-    about: `All crash-loop behind, and: ${about}`,
+    about: `All members crash-loop after a downgrade, and ${about}`,
     observation,
     asks: [PATCH, STOP, ALIGN, LOWER],
   };
@@ -32,72 +32,94 @@ function patch(name: string, about: string, observation: ClusterObservation): Sc
 function live(name: string, about: string, observation: ClusterObservation): Scenario {
   return {
     name: `refused-live-${name}`,
-    about: `One serves, two crash-loop, and: ${about}`,
+    about: `One member is online, two crash-loop, and ${about}`,
     observation,
     asks: [LIVE, STOP, ALIGN],
   };
 }
 
 export const REFUSALS: readonly Scenario[] = [
-  patch('unreachable', 'one does not answer', downgradedAll({ m2: { reach: UNREACHABLE } })),
+  patch('unreachable', 'one member is unreachable', downgradedAll({ m2: { reach: UNREACHABLE } })),
   patch(
     'unreachable-two',
-    'two do not answer',
+    'two members are unreachable',
     downgradedAll({ m2: { reach: UNREACHABLE }, m3: { reach: { kind: 'sudo-refused', text: 'x' } } }),
   ),
-  patch('auth-failed', 'one refuses the login', downgradedAll({ m2: { reach: { kind: 'auth-failed', text: 'x' } } })),
+  patch(
+    'auth-failed',
+    'one member rejects the login',
+    downgradedAll({ m2: { reach: { kind: 'auth-failed', text: 'x' } } }),
+  ),
   patch(
     'host-key',
-    'one has another host key',
+    'the host key of one member has changed',
     downgradedAll({ m2: { reach: { kind: 'host-key-refused', reason: 'changed', text: 'x' } } }),
   ),
-  patch('garbled', 'one answers something else', downgradedAll({ m2: { reach: { kind: 'garbled', text: 'x' } } })),
-  onM2('absent', 'no LXD on one', { ...NO_LXD, install: 'absent' }),
-  onM2('not-a-snap', 'LXD from a package on one', { install: 'not-a-snap' }),
-  onM2('not-clustered', 'one stands alone', { clustered: false }),
-  patch('no-table', 'no table', downgradedAll({}, { rows: null })),
-  onM2('leftovers-unread', 'left-overs not read', { leftovers: null }),
-  onM2('disk-unread', 'free space not read', { disk: null }),
-  onM2('changes-unread', 'snapd’s changes not read', { changes: null }),
-  onM2('raft-unread', 'raft nodes not read', { raft: null }),
-  onM2('unit-unread', 'the service not read', { unit: null }),
-  onM2('clock-unread', 'the clock not read', { clockOffsetMs: null }),
-  patch('no-row', 'no row for one', downgradedAll({}, { row: { m2: null } })),
-  patch('stranger', 'a row that is not configured', downgradedAll({}, { row: { m2: { name: 'other' } } })),
-  onM2('raft-stranger', 'a raft node that is not configured', { raft: [STRANGER] }),
-  onM2('same-host', 'the same host twice', { clusterAddress: '10.0.0.1:8443' }),
-  onM2('certificate', 'one of another cluster', { clusterCertificate: 'bad'.padEnd(64, '0') }),
-  patch('pending', 'a pending row', downgradedAll({}, { row: { m2: { state: 'pending' } } })),
+  patch(
+    'garbled',
+    'one member returns unexpected output',
+    downgradedAll({ m2: { reach: { kind: 'garbled', text: 'x' } } }),
+  ),
+  onM2('absent', 'one member has no LXD', { ...NO_LXD, install: 'absent' }),
+  onM2('not-a-snap', 'LXD is not a snap on one member', { install: 'not-a-snap' }),
+  onM2('not-clustered', 'one member is not clustered', { clustered: false }),
+  patch('no-table', 'the nodes table could not be read', downgradedAll({}, { rows: null })),
+  onM2('leftovers-unread', 'the check for leftover files failed', { leftovers: null }),
+  onM2('disk-unread', 'free disk space could not be read', { disk: null }),
+  onM2('changes-unread', 'snapd changes could not be read', { changes: null }),
+  onM2('raft-unread', 'raft nodes could not be read', { raft: null }),
+  onM2('unit-unread', 'the systemd unit could not be read', { unit: null }),
+  onM2('clock-unread', 'the clock could not be read', { clockOffsetMs: null }),
+  patch('no-row', 'one member has no row in the nodes table', downgradedAll({}, { row: { m2: null } })),
+  patch(
+    'stranger',
+    'the nodes table lists a member that is not configured',
+    downgradedAll({}, { row: { m2: { name: 'other' } } }),
+  ),
+  onM2('raft-stranger', 'a raft node is not configured', { raft: [STRANGER] }),
+  onM2('same-host', 'two member names point to the same host', { clusterAddress: '10.0.0.1:8443' }),
+  onM2('certificate', 'one member belongs to another cluster', { clusterCertificate: 'bad'.padEnd(64, '0') }),
+  patch('pending', 'one member is pending', downgradedAll({}, { row: { m2: { state: 'pending' } } })),
   patch(
     'uncounted',
-    'no count could be measured',
+    'no API extension count could be measured',
     downgradedAll(
       Object.fromEntries(
         ['m1', 'm2', 'm3'].map((name) => [name, { facts: { binaries: [binary('30131', UNCOUNTED)] } }]),
       ),
     ),
   ),
-  onM2('uncounted-one', 'the count of one could not be measured', { binaries: [binary('30131', UNCOUNTED)] }),
-  onM2('marker', 'another installation is at work', { marker: THEIR_MARKER }),
-  onM2('marker-unreadable', 'something that is no marker', { marker: { kind: 'unreadable' } }),
-  onM2('lxd-debug', 'a binary that replaces the snap’s', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
-  onM2('bump', 'a count that is bumped', { extensionBump: 2 }),
-  patch('mixed', 'another version on one', downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } })),
-  onM2('same-count', 'the same count from another version', {
+  onM2('uncounted-one', 'the API extension count of one member could not be measured', {
+    binaries: [binary('30131', UNCOUNTED)],
+  }),
+  onM2('marker', 'another installation holds the lock', { marker: THEIR_MARKER }),
+  onM2('marker-unreadable', 'a lock file is invalid', { marker: { kind: 'unreadable' } }),
+  onM2('lxd-debug', 'lxd.debug overrides the snap binary', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
+  onM2('bump', 'the API extension count is artificially bumped', { extensionBump: 2 }),
+  patch('mixed', 'one member has a different version', downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } })),
+  onM2('same-count', 'one member has a different version with the same API extension count', {
     snap: snapOf('6.1-0f1a2b3', '30200', { tracking: '6/stable' }),
   }),
-  patch('old-process', 'an old process lives on', downgradedAll({ m2: { daemon: 'waiting', runs: '5.21.3' } })),
-  patch('schema-newer', 'the database is ahead', downgradedAll({}, { databaseSchema: 78 })),
-  patch('schema-newer-row', 'a row is ahead', downgradedAll({}, { row: { m2: { schema: 78 } } })),
-  patch('schema-inconsistent', 'more extensions, lower schema', downgradedAll({}, { row: { m2: { schema: 72 } } })),
-  patch('crossing-tracks', 'a count that only the other track has', downgradedAll({}, { rows: 420 })),
-  patch('unknown-count', 'a count that no release has', downgradedAll({}, { rows: 411 })),
-  onM2('other-cause', 'another fatal line is newer', {
+  patch(
+    'old-process',
+    'one member still runs the previous binary',
+    downgradedAll({ m2: { daemon: 'waiting', runs: '5.21.3' } }),
+  ),
+  patch('schema-newer', 'the database has a newer schema', downgradedAll({}, { databaseSchema: 78 })),
+  patch('schema-newer-row', 'one row has a newer schema', downgradedAll({}, { row: { m2: { schema: 78 } } })),
+  patch(
+    'schema-inconsistent',
+    'one row has more API extensions but an older schema',
+    downgradedAll({}, { row: { m2: { schema: 72 } } }),
+  ),
+  patch('crossing-tracks', 'the recorded count exists only in another track', downgradedAll({}, { rows: 420 })),
+  patch('unknown-count', 'the recorded count matches no release', downgradedAll({}, { rows: 411 })),
+  onM2('other-cause', 'the latest fatal error on one member is unrelated', {
     log: [logLine('patch_apply_failed', 'fatal_refuse', 'failed patch', 1_000)],
   }),
   patch(
     'other-cause-all',
-    'another fatal line on all',
+    'every member logs an unrelated fatal error',
     downgradedAll(
       Object.fromEntries(
         ['m1', 'm2', 'm3'].map((name) => [
@@ -107,39 +129,41 @@ export const REFUSALS: readonly Scenario[] = [
       ),
     ),
   ),
-  onM2('raft-damaged', 'the raft log of one is damaged', {
+  onM2('raft-damaged', 'the raft log of one member is damaged', {
     log: [logLine('dqlite_start_failed', 'fatal_refuse', 'io: closed segment', 1_000)],
   }),
   {
     name: 'refused-refresh',
-    about: 'All are stopped behind, and snapd is at work',
+    about: 'All members are stopped after a downgrade, and a refresh is in progress',
     observation: stoppedAll({ m2: { facts: { changes: DOING } } }),
     asks: [PATCH, STOP],
   },
-  onM2('patch-left', 'somebody’s patch file', {
+  onM2('patch-left', 'a foreign patch file exists', {
     leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' },
   }),
-  onM2('patch-local', 'a patch of the local database', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
-  onM2('recovery', 'a recovery waits', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
-  onM2('clock', 'clocks differ', { clockOffsetMs: -5_001 }),
-  onM2('disk', 'no room for the backup', { disk: { databaseBytes: 10, freeBytes: 30 } }),
-  onM2('stop-unsafe', 'no crashed branch', { stopKnowsCrashed: false }),
-  onM2('stop-unknown', 'whether there is a crashed branch is not known', { stopKnowsCrashed: null }),
+  onM2('patch-local', 'a patch file for the local database exists', {
+    leftovers: { ...NO_LEFTOVERS, patchLocal: true },
+  }),
+  onM2('recovery', 'a recovery tarball is present', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
+  onM2('clock', 'the clocks differ', { clockOffsetMs: -5_001 }),
+  onM2('disk', 'there is not enough disk space for the backup', { disk: { databaseBytes: 10, freeBytes: 30 } }),
+  onM2('stop-unsafe', 'the stop script cannot handle a crashed daemon', { stopKnowsCrashed: false }),
+  onM2('stop-unknown', 'it is unknown whether the stop script can handle a crashed daemon', { stopKnowsCrashed: null }),
   {
     name: 'refused-self-healing',
-    about: 'This LXD has the fix',
+    about: 'This LXD release corrects its own recorded count',
     observation: observationOf({ members: three({ build: '5.21.4', daemon: 'waiting' }), rows: 442 }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-waiting',
-    about: 'One waits, nobody is above',
+    about: 'One member is waiting, but no member is newer',
     observation: observationOf({ members: three({ build: '5.21.2' }, { m1: { daemon: 'waiting' } }) }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-waits-crashing',
-    about: 'Two wait beside one that crash-loops',
+    about: 'Two members are waiting, and one crash-loops',
     observation: observationOf({
       members: three(
         { build: '5.21.2', daemon: 'crash-looping' },
@@ -157,7 +181,7 @@ export const REFUSALS: readonly Scenario[] = [
   },
   {
     name: 'refused-in-step-disk',
-    about: 'In step, and a disk is full',
+    about: 'Versions are consistent, and a disk is full',
     observation: observationOf({
       members: three(
         { build: '5.21.2' },
@@ -168,7 +192,7 @@ export const REFUSALS: readonly Scenario[] = [
   },
   {
     name: 'refused-in-step-patch',
-    about: 'In step, and a patch file was forgotten',
+    about: 'Versions are consistent, and a patch file was left behind',
     observation: observationOf({
       members: three(
         { build: '5.21.2' },
@@ -179,13 +203,13 @@ export const REFUSALS: readonly Scenario[] = [
   },
   {
     name: 'refused-stopped',
-    about: 'LXD is only stopped',
+    about: 'LXD is stopped, and nothing else is wrong',
     observation: observationOf({ members: three({ build: '5.21.2', daemon: 'stopped' }) }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-quorum',
-    about: 'Two of three are stopped',
+    about: 'Two of three members are stopped',
     observation: observationOf({
       members: three({ build: '5.21.2', daemon: 'stopped' }, { m1: { daemon: 'serving' } }),
     }),
@@ -199,26 +223,34 @@ export const REFUSALS: readonly Scenario[] = [
   },
   {
     name: 'refused-roll-forward',
-    about: 'A minority went lower and nobody may be patched',
+    about: 'One member was downgraded, and another installation holds the lock',
     observation: downgradedOne({ m2: { facts: { marker: THEIR_MARKER } } }),
     asks: [PATCH, ALIGN, LIVE],
   },
   live(
     'disk',
-    'no room on the one that serves',
+    'the online member is low on disk space',
     putBackWhileServing({ m1: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
   ),
-  live('uncounted', 'its instances could not be counted', putBackWhileServing({ m1: { facts: { instances: null } } })),
-  live('unreachable', 'one does not answer', putBackWhileServing({ m3: { reach: UNREACHABLE } })),
-  live('marker', 'another installation is at work', putBackWhileServing({ m2: { facts: { marker: THEIR_MARKER } } })),
+  live(
+    'uncounted',
+    'the instances on the online member could not be counted',
+    putBackWhileServing({ m1: { facts: { instances: null } } }),
+  ),
+  live('unreachable', 'one member is unreachable', putBackWhileServing({ m3: { reach: UNREACHABLE } })),
+  live(
+    'marker',
+    'another installation holds the lock',
+    putBackWhileServing({ m2: { facts: { marker: THEIR_MARKER } } }),
+  ),
   live(
     'pending',
-    'a row is pending',
+    'a member is pending',
     observationOf({ members: three({ build: '5.21.3' }), rows: { m1: 387 }, row: { m3: { state: 'pending' } } }),
   ),
   live(
     'old-process',
-    'a process is older than its binary',
+    'a running process is older than the installed binary',
     observationOf({ members: three({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), rows: { m1: 387 } }),
   ),
 ];

@@ -8,7 +8,7 @@ import { PATCH, ALIGN, LOWER, BREAK, UNDO, ALL, ON, STARTS, UNDO_GIVEN_UP, OURS 
 export const WAYS_BACK: readonly Scenario[] = [
   {
     name: 'plan-downgrade',
-    about: 'In step, a lower version is kept',
+    about: 'A healthy cluster that retains an older revision',
     observation: observationOf({ members: three({ build: '5.21.3', kept: ['5.21.2'] }) }),
     asks: [
       { ...LOWER, to: '5.21.2' },
@@ -21,7 +21,7 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-downgrade-unheld',
-    about: 'The same, refreshes not held, instances, healing',
+    about: 'A planned downgrade with instances, healing on and no refresh hold',
     observation: observationOf({
       members: three({
         build: '5.21.3',
@@ -33,13 +33,13 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-downgrade-fixed',
-    about: 'A downgrade to a release that corrects its own row',
+    about: 'A downgrade to a release that corrects its own recorded count',
     observation: observationOf({ members: three({ build: '5.21.5', kept: ['5.21.4'] }) }),
     asks: [{ ...LOWER, to: '5.21.4' }],
   },
   {
     name: 'plan-downgrade-schema',
-    about: 'A downgrade below the schema',
+    about: 'A downgrade to a release with an older schema',
     observation: observationOf({ members: three({ build: '6.6', kept: ['6.1'] }) }),
     asks: [{ ...LOWER, to: '6.1' }],
   },
@@ -51,7 +51,7 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-downgrade-together',
-    about: 'Members went to different lower versions',
+    about: 'Members were downgraded to different versions',
     observation: observationOf({
       members: three({ build: '5.0.1', daemon: 'crash-looping' }, { m3: { build: '5.0.0' } }),
       rows: 318,
@@ -60,7 +60,7 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-rollback-forward',
-    about: 'The patch did its work; its run is undone',
+    about: 'A rollback after LXD applied the patch',
     observation: observationOf({ members: three({ build: '5.21.2', kept: ['5.21.3'] }) }),
     asks: [
       UNDO,
@@ -71,49 +71,49 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-rollback-file',
-    about: 'The patch was not taken yet; its run is undone',
+    about: 'A rollback before LXD applied the patch',
     observation: downgradedAll({ m1: { facts: OURS } }),
     asks: [UNDO, PATCH],
   },
   {
     name: 'plan-rollback-not-kept',
-    about: 'Nobody keeps the build of before',
+    about: 'No member retains the previous revision',
     observation: observationOf({ members: three({ build: '5.21.2' }) }),
     asks: [UNDO],
   },
   {
     name: 'plan-rollback-back',
-    about: 'All have the build of before again',
+    about: 'All members are already on the previous revision',
     observation: observationOf({ members: three({ build: '5.21.3' }) }),
     asks: [UNDO],
   },
   {
     name: 'plan-rollback-given-up',
-    about: 'A run that gave a member up is undone',
+    about: 'A rollback of a run that excluded a dead member',
     observation: deadRow({ m1: { facts: OURS } }),
     asks: [UNDO, UNDO_GIVEN_UP],
   },
   {
     name: 'plan-rollback-given-up-over',
-    about: 'A run that gave a member up, after its file was taken',
+    about: 'A rollback of a run that excluded a dead member, after LXD applied the patch',
     observation: deadRow(),
     asks: [UNDO_GIVEN_UP],
   },
   {
     name: 'plan-dead-row',
-    about: 'A dead member went ahead: every strategy asked for',
+    about: 'A member died after it was upgraded; every strategy is requested',
     observation: deadRow(),
     asks: ALL,
   },
   {
     name: 'plan-dead-row-instances',
-    about: 'The same, with instances, healing and things that LXD starts',
+    about: 'A member died after it was upgraded, with running and autostart instances and healing on',
     observation: deadRow({ m1: { facts: { ...ON, ...STARTS, ...instances(2) } }, m2: { facts: ON } }),
     asks: [BREAK],
   },
   {
     name: 'plan-dead-row-raise',
-    about: 'A dead member was left behind by an upgrade',
+    about: 'A dead member missed an upgrade',
     observation: observationOf({
       members: three({ build: '5.21.3', daemon: 'waiting' }, { m3: { build: '5.21.2', reach: UNREACHABLE } }),
       source: 'live',
@@ -123,7 +123,7 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-dead-row-fixed',
-    about: 'A dead member under a release with the fix',
+    about: 'A dead member in a cluster on a self-correcting release',
     observation: observationOf({
       members: three({ build: '5.21.4', daemon: 'waiting' }, { m3: { build: '5.21.5', reach: UNREACHABLE } }),
       row: { m3: SILENT },
@@ -132,7 +132,7 @@ export const WAYS_BACK: readonly Scenario[] = [
   },
   {
     name: 'plan-dead-row-mixed-phases',
-    about: 'A dead member, one living waits, one crash-loops',
+    about: 'A dead member whose last heartbeat was 90 s ago',
     observation: deadRow({}, { rows: { m3: 402 }, row: { m3: { heartbeatMs: NOW - 90_000 } } }),
     asks: [BREAK],
   },
